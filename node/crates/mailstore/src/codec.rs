@@ -1,21 +1,21 @@
-//! How rows, commands, queries and replies become bytes: one version byte, then minicbor with numbered fields (D21).
+//! Encoding of rows, commands, queries and replies: one version byte, then minicbor with numbered fields (D21).
 //!
 //! Invariants
-//! - What this program does not know is an error, never a guess. A newer program may add fields, an older one skips them.
+//! - An unknown version or variant is a decoding error. A newer release may add fields, and an older one skips them.
 //! - Equal values give equal bytes, so replicas that apply the same log hold the same rows.
 
 use minicbor::{Decode, Decoder, Encode};
 
-/// The version that this program writes; it reads this one and none before it.
+/// The only encoding version that this release reads and writes.
 pub(crate) const VERSION: u8 = 1;
 
-/// Why bytes are not what they should be.
+/// A decoding failure.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{what} cannot be read: {cause}")]
 pub struct CodecError {
-    /// What was to be read.
+    /// The kind of value being decoded.
     pub what: &'static str,
-    /// Where it went wrong.
+    /// The reason for the failure.
     pub cause: String,
 }
 
@@ -30,7 +30,7 @@ impl CodecError {
 pub(crate) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(128);
     bytes.push(VERSION);
-    minicbor::encode(value, &mut bytes).expect("a vector takes every byte, and no encoder of ours fails by itself");
+    minicbor::encode(value, &mut bytes).expect("writing to a vector cannot fail, and our encoders are infallible");
     bytes
 }
 
@@ -41,7 +41,7 @@ pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) 
             .decode()
             .map_err(|error| CodecError::new(what, error)),
         Some((version, _)) => Err(CodecError::new(what, format_args!("version {version} is unknown"))),
-        None => Err(CodecError::new(what, "nothing is there")),
+        None => Err(CodecError::new(what, "the input is empty")),
     }
 }
 

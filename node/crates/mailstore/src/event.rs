@@ -1,6 +1,6 @@
-//! What `apply` announces to those who follow an account: topic = account id.
+//! Events that `apply` publishes to the subscribers of an account. The topic is the account id.
 //!
-//! An event says where to look, not what is there: whoever gets it reads the state at the event's token or later.
+//! An event only identifies what changed. The subscriber then reads the state at the event's token or later.
 
 use mail_model::{AccountId, MailboxId, ModSeq};
 use minicbor::{Decode, Encode};
@@ -16,7 +16,7 @@ pub struct AccountEvent {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The step of its counter that the command took.
+    /// The modseq of the change.
     #[n(1)]
     pub modseq: ModSeq,
     /// Mailboxes whose messages, counts or names changed.

@@ -1,6 +1,6 @@
-//! Any bytes as rows, commands, queries and answers of mail groups, for the fuzz target `records`.
+//! Decodes arbitrary bytes as rows, commands, queries and answers of mail groups, for the fuzz target `records`.
 //!
-//! Invariant: what can be read can be written, and is then read as the same. A violation panics.
+//! Invariant: every value that decodes survives an encoding round trip unchanged. A violation panics.
 
 use minicbor::{Decode, Encode};
 pub use replication::fuzzing as replication;
@@ -33,7 +33,7 @@ kinds! {
     DeletionRow, DeletedTotal, Undeliverable, StoredSenderRow,
 }
 
-/// Reads `bytes` as the record that `kind` says, of the kinds there are.
+/// Decodes `bytes` as the record type that `kind` selects, modulo the number of types.
 ///
 /// # Panics
 /// When the invariant of this module does not hold.
@@ -49,7 +49,7 @@ fn twice<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
     }
 }
 
-/// The hot row has a form of its own.
+/// The hot row has its own encoding.
 fn hot(bytes: &[u8]) {
     if let Ok(row) = HotRow::from_bytes(bytes) {
         assert_eq!(HotRow::from_bytes(&row.to_bytes()), Ok(row));

@@ -1,4 +1,4 @@
-//! Ids of the mail store's own: uploads, locks, and the seed from which the ids of new messages are derived.
+//! The mail store's own ids: uploads, locks, and the seed from which the ids of new messages are derived.
 
 use blake3::Hasher;
 use mail_model::{AccountId, EmailId, ThreadId};
@@ -12,7 +12,7 @@ macro_rules! random_bytes {
         pub struct $name(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
         impl $name {
-            /// A new one, never given before.
+            /// Generates a new unique id.
             #[must_use]
             pub fn random() -> Self {
                 Self(rand::random())
@@ -22,26 +22,26 @@ macro_rules! random_bytes {
 }
 
 random_bytes! {
-    /// A body on its way into a group, piece by piece.
+    /// Identifies a body that is being uploaded to a group in pieces.
     UploadId
 }
 random_bytes! {
-    /// Who holds a maildrop lock: one POP3 session.
+    /// Identifies the POP3 session that holds a maildrop lock.
     LockId
 }
 random_bytes! {
-    /// One mail transaction, as its trace and its reply name it.
+    /// Identifies a mail transaction in its trace header and its reply.
     DeliveryId
 }
 impl std::fmt::Display for DeliveryId {
-    /// As traces, replies and the delivery log have it: 32 hexadecimal digits.
+    /// 32 hexadecimal digits, as in trace headers, replies and the delivery log.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{:032x}", u128::from_be_bytes(self.0))
     }
 }
 
 random_bytes! {
-    /// Given by the front node with a command that makes messages: `apply` may not roll dice.
+    /// Randomness that the front node sends with a command that creates messages, because `apply` must be deterministic.
     IdSeed
 }
 
@@ -50,7 +50,7 @@ random_bytes! {
     RestoreStep
 }
 
-/// Names the mail of an account at some time: two moments between which it did not change have the same name.
+/// Identifies the state of an account's mail. It is equal at two times if the mail did not change in between.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
 pub struct Snapshot(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
@@ -76,7 +76,7 @@ impl IdSeed {
     }
 }
 
-/// What ties messages to threads: the first half of the BLAKE3 of a message id (RFC 5322, section 3.6.4).
+/// Links messages to threads: the first half of the BLAKE3 of a message id (RFC 5322, section 3.6.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(transparent)]
 pub struct ThreadKey(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
@@ -96,7 +96,7 @@ impl ThreadKey {
 #[cbor(transparent)]
 pub struct SenderToken(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
-/// What two deliveries to a recipient have in common when they are the same message sent again (DESIGN M14).
+/// The key for duplicate detection: equal for two deliveries to a recipient if one is a retry of the other (DESIGN M14).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(transparent)]
 pub struct DeliveryKey(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);

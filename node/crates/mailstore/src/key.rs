@@ -1,9 +1,9 @@
-//! The registry of state keys. Each table has a first byte, given here once and never reused; numbers are big-endian,
-//! so that keys sort as their numbers do. `docs/developer/formats.md` has the same table with the records.
+//! The registry of state keys. Each table has a prefix byte, assigned here and never reused. Numbers are big-endian, so that keys
+//! sort numerically. `docs/developer/formats.md` has the same table with the records.
 //!
 //! Invariants
 //! - No key starts with `0xFF`: those are replication's.
-//! - A key says whose row it is: account before mailbox before message.
+//! - A key lists the row's owners in order: account, mailbox, message.
 
 use std::ops::Range;
 
@@ -56,7 +56,7 @@ const UNDELIVERABLE: u8 = 0x2C;
 const UNDELIVERABLE_TOTAL: u8 = 0x2D;
 const STORED_SENDER: u8 = 0x2E;
 
-/// The tables whose keys begin with an account: all that is stored of one.
+/// The tables whose keys begin with an account. They hold all of an account's rows.
 const OF_ACCOUNT: [u8; 23] = [
     ACCOUNT,
     MAILBOX,
@@ -276,7 +276,7 @@ pub(crate) fn tombstones(account: AccountId, mailbox: MailboxId) -> KeyRange {
     Key::mailbox(TOMBSTONE, account, mailbox).range()
 }
 
-/// A message that the change `modseq` expunged, while its body is kept.
+/// A message that the change `modseq` expunged, while its body is retained.
 pub(crate) fn kept(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
     Key::account(KEPT, account)
         .number(modseq.0)
@@ -285,7 +285,7 @@ pub(crate) fn kept(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: 
         .0
 }
 
-/// Kept messages from the change `modseq` on.
+/// Retained expunged messages from the change `modseq` on.
 pub(crate) fn kept_since(account: AccountId, modseq: ModSeq) -> KeyRange {
     let from = Key::account(KEPT, account).number(modseq.0).0;
     KeyRange {
@@ -303,7 +303,7 @@ pub(crate) fn remains(account: AccountId) -> Vec<u8> {
     Key::account(REMAINS, account).0
 }
 
-/// A tombstone without a body. An account numbers them in the order in which they gave it up.
+/// A tombstone without a body. An account numbers them in the order in which their bodies were released.
 pub(crate) fn bare(account: AccountId, number: u64) -> Vec<u8> {
     Key::account(BARE, account).number(number).0
 }
@@ -316,7 +316,7 @@ pub(crate) fn bare_of(key: &[u8]) -> Option<u64> {
     number_at(key, 9)
 }
 
-/// What the change `modseq` has deleted, while undelete keeps it.
+/// The deletion made by the change `modseq`, while it is retained for undelete.
 pub(crate) fn deletion(account: AccountId, modseq: ModSeq) -> Vec<u8> {
     Key::account(DELETION, account).number(modseq.0).0
 }
@@ -334,7 +334,7 @@ pub(crate) fn deletion_of(key: &[u8]) -> Option<ModSeq> {
     number_at(key, 9).filter(|_| key[0] == DELETION).map(ModSeq)
 }
 
-/// A message that the change `modseq` has expunged, while undelete keeps it.
+/// A message that the change `modseq` expunged, while it is retained for undelete.
 pub(crate) fn deleted_message(account: AccountId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
     Key::account(DELETED_MESSAGE, account).number(modseq.0).uid(uid.get()).0
 }
@@ -366,7 +366,7 @@ pub(crate) fn deleted_total(account: AccountId) -> Vec<u8> {
     Key::account(DELETED_TOTAL, account).0
 }
 
-/// Lists a deletion among those of all accounts, by its log time.
+/// Indexes the deletions of all accounts by log time.
 pub(crate) fn deletion_age(deleted_ms: u64, account: AccountId, modseq: ModSeq) -> Vec<u8> {
     Key::table(DELETION_AGE)
         .number(deleted_ms)
@@ -388,7 +388,7 @@ pub(crate) fn deletion_age_of(key: &[u8]) -> Option<(u64, AccountId, ModSeq)> {
     Some((number_at(key, 1)?, account, modseq))
 }
 
-/// Something to be done once log time has passed `due_ms`; `what` is a [`crate::record::Due`], sealed.
+/// A task that is due once log time has passed `due_ms`. `what` is an encoded [`crate::record::Due`].
 pub(crate) fn due(due_ms: u64, what: &[u8]) -> Vec<u8> {
     Key::table(DUE).number(due_ms).bytes(what).0
 }
@@ -473,7 +473,7 @@ pub(crate) fn queued(key: DeliveryKey, delivery: DeliveryId) -> Vec<u8> {
     Key::table(QUEUED).bytes(&key.0).bytes(&delivery.0).0
 }
 
-/// All that is queued and looks like `key`.
+/// All queued deliveries with the delivery key `key`.
 pub(crate) fn queued_like(key: DeliveryKey) -> KeyRange {
     Key::table(QUEUED).bytes(&key.0).range()
 }
@@ -491,7 +491,7 @@ pub(crate) fn queue_due(next_ms: u64, key: DeliveryKey, delivery: DeliveryId) ->
     Key::table(QUEUE_DUE).number(next_ms).bytes(&key.0).bytes(&delivery.0).0
 }
 
-/// What of the queue is due by `now_ms`, and behind `after`, which is a key of this table.
+/// The queued deliveries that are due by `now_ms` and sort after `after`, which is a key of this table.
 pub(crate) fn queue_due_by(now_ms: u64, after: Option<&[u8]>) -> KeyRange {
     let mut from = after.map_or_else(|| Key::table(QUEUE_DUE).0, <[u8]>::to_vec);
     if after.is_some() {
@@ -601,7 +601,7 @@ pub(crate) fn taken(key: DeliveryKey) -> Vec<u8> {
     Key::table(TAKEN).bytes(&key.0).0
 }
 
-/// `originator` is a [`crate::record::Originator`], sealed.
+/// `originator` is an encoded [`crate::record::Originator`].
 pub(crate) fn allowance(originator: &[u8]) -> Vec<u8> {
     Key::table(ALLOWANCE).bytes(originator).0
 }

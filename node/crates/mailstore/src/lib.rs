@@ -1,9 +1,9 @@
-//! What mailboxes and messages mean in a mail group: the commands and queries of its replicated state machine, and the
-//! handle by which protocol sessions use it.
+//! The mailboxes and messages of a mail group: the commands and queries of its replicated state machine, and the API through
+//! which protocol sessions use it.
 //!
 //! Invariants
 //! - Everything that `apply` does depends on the log alone; it never parses a message.
-//! - A body is stored once per group and goes with its last reference.
+//! - A body is stored once per group and is freed with its last reference.
 //! - UIDs, UIDVALIDITY, UIDL, MODSEQ and object ids never change their meaning.
 //!
 //! Must not know: consensus, databases, sockets, protocols on the wire.

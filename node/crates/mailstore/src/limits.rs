@@ -1,4 +1,4 @@
-//! Every bound of the mail store, in one place, with the relations between them proved.
+//! All limits of the mail store, with compile-time checks of the relations between them.
 
 use std::time::Duration;
 
@@ -6,16 +6,16 @@ use mail_model::limits::MESSAGE_BYTES_MAX;
 use replication::limits::{BLOB_BYTES_MAX, PAYLOAD_BYTES_MAX};
 use replication::{PIECE_BYTES, PIECE_OVERHEAD_MAX};
 
-/// Most pieces of one body. Their list still fits into one command and one row.
+/// Maximum number of pieces of one body. Their list still fits into one command and one row.
 pub const PIECES_MAX: usize = (MESSAGE_BYTES_MAX / PIECE_BYTES as u64) as usize;
 
-/// Bytes that a piece takes in a row or command: log index, length, value, and their heads.
+/// Bytes that a piece takes in a row or command: log index, length, checksum, and their CBOR headers.
 const PIECE_RECORD_BYTES: usize = 56;
 
 /// Largest prefix: trace headers of one delivery.
 pub const PREFIX_BYTES_MAX: usize = 8 << 10;
 
-/// Largest structure row. What is beyond it is kept without its structure, which is then read from the message.
+/// Largest structure row. A larger structure is not stored, and is parsed from the message on demand.
 pub const STRUCTURE_BYTES_MAX: usize = 256 << 10;
 
 /// Thread keys of one message: its Message-ID and the last ones that it refers to.
@@ -36,61 +36,61 @@ pub const MESSAGES_PER_MAILBOX: u64 = 2_000_000;
 /// Messages of one account, whatever its quota is.
 pub const MESSAGES_PER_ACCOUNT: u64 = 5_000_000;
 
-/// An account is charged at least so many bytes for each of its messages: their rows take about as much.
+/// Minimum bytes that the quota charges per message, which is about the size of its rows.
 pub const CHARGED_BYTES_MIN: u64 = 1 << 10;
 
-/// How often a full account may copy all that it holds to Trash. A program repeats a COPY whose reply it has lost.
+/// How many times a full account may copy all its mail to Trash. A mail client repeats a COPY whose reply it missed.
 pub const OVERDRAFT_TIMES: u64 = 2;
 
-/// An account keeps as many bytes of expunged messages as its quota says, and at least so many (M11).
+/// An account retains expunged messages up to its quota in bytes, but this retention allowance is at least this large (M11).
 pub const KEPT_BYTES_MIN: u64 = 64 << 20;
-/// The same for an account without a quota.
+/// The retention allowance of an account without a quota.
 pub const KEPT_BYTES_WITHOUT_QUOTA: u64 = 16 << 30;
 
-/// An account keeps one tombstone without a body for so many bytes of that allowance: 65,536 for each GiB of quota (M3).
+/// Bytes of retention allowance per tombstone without a body: 65,536 tombstones for each GiB of quota (M3).
 pub const ALLOWANCE_PER_TOMBSTONE_BYTES: u64 = 16 << 10;
 
-/// Undelete keeps of an account so many times that allowance (M15). A program that deletes by COPY to Trash leaves two copies.
+/// Undelete retains this multiple of the retention allowance (M15). A client that deletes by COPY to Trash leaves two copies.
 pub const DELETED_QUOTA_TIMES: u64 = 2;
-/// The bytes that undelete keeps of an account without a quota.
+/// Bytes that undelete retains for an account without a quota.
 pub const DELETED_BYTES_WITHOUT_QUOTA: u64 = 256 << 30;
 /// Commands whose deleted messages one query returns.
 pub const DELETIONS_PER_PAGE: usize = 256;
-/// How often undelete reads what was added to the mailboxes of an account, while it looks for copies of deleted messages.
+/// Maximum passes over an account's newly added messages while undelete searches for copies of deleted ones.
 pub const COPIES_LOOKS_MAX: usize = 4;
 
-/// Bytes of the bodies that one entry of a restore brings back, unless it is one message.
+/// Body bytes that one entry restores. A single message may exceed this.
 pub const RESTORE_STEP_BYTES: u64 = 64 << 20;
 /// Bytes of bodies that a restore reads at once.
 pub const RESTORE_READ_BYTES: u64 = 8 << 20;
-/// How much of an account's limits for mailboxes, messages and metadata a restore beside its mail may fill, in hundredths.
+/// Percentage of an account's mailbox, message and metadata limits that a restore beside its mail may fill.
 pub const RESTORED_PERCENT_MAX: u64 = 90;
-/// Bytes that a restore expects the rows of one message to take on a shelf, beside its trace headers and structure.
+/// A restore's estimate of one message's rows on a shelf in bytes, excluding trace headers and structure.
 pub const RESTORED_ROW_BYTES: u64 = 1 << 10;
-/// How often a restore tries one entry.
+/// Maximum attempts for one entry of a restore.
 pub const RESTORE_TRIES: usize = 5;
-/// How long it waits between two tries.
+/// The delay between those attempts.
 pub const RESTORE_PAUSE: Duration = Duration::from_secs(2);
 
-/// Replies of which an account remembers the thread.
+/// Number of replies whose thread an account remembers.
 pub const REPLY_SLOTS: u32 = 1 << 16;
 
-/// A full account takes sent mail up to its quota divided by this.
+/// A full account accepts sent mail up to its quota divided by this.
 pub const SENT_ROOM_QUOTA_PART: u64 = 10;
-/// It takes at least so many bytes of it.
+/// The minimum of that allowance, in bytes.
 pub const SENT_ROOM_BYTES_MIN: u64 = 64 << 20;
 
 /// Messages of one MULTIAPPEND: one entry, one batch.
 pub const MESSAGES_PER_APPEND: usize = 500;
 
-/// Bytes of what its entry says of them beside their bodies: structures, flags, thread keys. A structure takes a kilobyte,
-/// so that only unusual messages meet this bound before the other one.
+/// Bytes of metadata in a MULTIAPPEND entry: structures, flags, thread keys. A structure takes about a kilobyte, so only unusual
+/// messages reach this limit before [`MESSAGES_PER_APPEND`].
 pub const APPEND_BYTES_MAX: usize = PAYLOAD_BYTES_MAX - (16 << 10);
 
-/// Bytes of that for one message without structure and keywords, or more.
+/// Upper bound on that metadata for one message, excluding structure and keywords.
 pub const APPEND_ITEM_BYTES: usize = THREAD_KEYS_MAX * 20 + 2 * UIDL_BYTES_MAX + 256;
 
-/// Bodies of one MULTIAPPEND that are on their way at a time, and their bytes: as much as a body writer has.
+/// Concurrent body uploads of one MULTIAPPEND. Their bytes are limited as for one body writer.
 pub const APPENDS_IN_FLIGHT: usize = 32;
 /// See [`APPENDS_IN_FLIGHT`].
 pub const APPEND_BYTES_IN_FLIGHT: usize = PIECES_IN_FLIGHT * (PIECE_BYTES + PIECE_OVERHEAD_MAX);
@@ -119,94 +119,94 @@ pub const KEYWORDS_PER_MESSAGE: usize = 100;
 /// Longest UIDL in octets (RFC 1939, section 7).
 pub const UIDL_BYTES_MAX: usize = 70;
 
-/// UIDs, changes, mailbox ids and UIDVALIDITYs that are left out after a group went on without its last entries: more than those can
-/// have given.
+/// How far UIDs, modseqs, mailbox ids and UIDVALIDITYs jump after a forced recovery. This is more than the lost entries can have
+/// assigned.
 pub const NUMBERS_SKIPPED: u32 = 1 << 20;
 
 /// Rows that one page of a query carries.
 pub const PAGE_ROWS: usize = 4_096;
 
-/// Parts of a mailbox that are read at a time when all of it is.
+/// UID ranges that are read concurrently when a whole mailbox is loaded.
 pub const LOADS_AT_ONCE: usize = 4;
 
 /// Messages in one chunk of a mailbox's list. A change copies its chunk, and a pointer for every other chunk.
 pub const LIST_CHUNK_MESSAGES: usize = 1_024;
 
-/// A message of a list shares the memory of its keywords if one of so many messages before it has the same ones.
+/// How many preceding messages of a list are searched for identical keywords, whose memory is then shared.
 pub const LIST_KEYWORDS_COMPARED: usize = 16;
 
-/// A list that is kept for the next view counts as at least so many messages, which bounds the number of lists.
+/// A cached message list counts as at least this many messages, which bounds the number of lists.
 pub const KEPT_VIEW_MESSAGES_MIN: usize = 256;
 
-/// Messages of all mailboxes that a front node keeps for the next views.
+/// Total messages in a front node's cache of message lists.
 pub const KEPT_VIEWS_MESSAGES_MAX: usize = 1 << 21;
 
-/// Messages from which on a mailbox is kept on the disk, too: smaller ones are read within some milliseconds.
+/// Minimum messages for a mailbox to be cached on disk too. Smaller ones load within a few milliseconds.
 pub const SAVED_VIEW_MESSAGES_MIN: usize = 8_192;
 
-/// A mailbox is written there again once it has changed more often than it has messages, divided by this.
+/// A mailbox's disk cache is rewritten once its number of changes exceeds its message count divided by this.
 pub const SAVED_VIEW_CHANGED_PART: usize = 16;
 
-/// Mailboxes that are kept there, of some hundred kilobytes each.
+/// Mailboxes in the disk cache. Each takes a few hundred kilobytes.
 pub const SAVED_VIEWS_MAX: usize = 256;
 
-/// Pages of changes up to which a view begins with what is kept; beyond that reading all of the mailbox is cheaper.
+/// Maximum pages of changes to apply to a cached list. Beyond that, reloading the mailbox is cheaper.
 pub const CATCH_UP_PAGES: usize = 4;
-/// A large mailbox may have more changes than that: as many as it has messages, divided by this.
+/// A large mailbox may apply more changes than that: its message count divided by this.
 pub const CATCH_UP_PART: usize = 8;
 
 /// Messages whose details one query returns.
 pub const DETAILS_PER_QUERY: usize = 256;
 
-/// Messages whose rows are read at once for that.
+/// Messages whose rows that query reads in one batch.
 pub const DETAILS_PER_READ: usize = 32;
 
-/// Bytes of details after which a query ends its page, whatever messages are left.
+/// Bytes of details after which a query ends its page early.
 pub const DETAILS_BYTES: usize = 1 << 20;
 
-/// Memory for the header fields that a node keeps for the next FETCH of them.
+/// Memory of a node's header field cache.
 pub const KEPT_FIELDS_BYTES_MAX: usize = 64 << 20;
-/// The same for one list, which is one choice of fields in one mailbox: 240,000 dates, or 50,000 times what a mail program shows.
+/// Memory of one list, which is one set of fields in one mailbox: 240,000 dates, or the fields that a mail client shows for
+/// 50,000 messages.
 pub const KEPT_FIELD_LIST_BYTES_MAX: usize = KEPT_FIELDS_BYTES_MAX / 2;
 /// Lists of one node.
 pub const KEPT_FIELD_LISTS_MAX: usize = 4_096;
 /// Longer fields of one message are read from its body every time.
 pub const KEPT_FIELDS_MESSAGE_BYTES_MAX: usize = 16 << 10;
-/// Memory that a message takes in a list beside its fields.
+/// Memory overhead per message in a list.
 pub const KEPT_FIELDS_OVERHEAD_BYTES: usize = 96;
-/// How long a list is kept.
+/// Lifetime of a list.
 pub const KEPT_FIELDS_FOR: Duration = Duration::from_hours(20);
 
-/// Rows that one sweep looks at.
+/// Rows that one sweep processes.
 pub const SWEEP_ROWS: usize = 1_000;
 
-/// Rows and pieces of bodies of a removed account that one command erases: users' commands come between two of them.
+/// Rows and body pieces of a removed account that one command erases. Users' commands run between the batches.
 pub const ERASED_ROWS: u32 = 1_000;
 
-/// Milliseconds for which the body of an expunged message can still be fetched by a session that shows it (M11). Most are told
-/// of it within half an hour, and no quota counts it.
+/// Milliseconds for which a session that still shows an expunged message can fetch its body (M11). Most sessions learn of the
+/// expunge within half an hour. The body counts against no quota.
 pub const KEPT_BODY_MS: u64 = HOUR_MS;
 
-/// Milliseconds for which a tombstone says that a message was expunged (M3).
+/// Lifetime of a tombstone in milliseconds (M3).
 pub const TOMBSTONE_MS: u64 = 60 * 24 * HOUR_MS;
 
-/// Milliseconds after which an upload without a new piece is given up (D3).
+/// Idle timeout of an upload in milliseconds (D3).
 pub const UPLOAD_IDLE_MS: u64 = HOUR_MS;
 
 /// Milliseconds for which a maildrop lock holds without renewal (M9).
 pub const MAILDROP_LEASE_MS: u64 = 15_000;
 
-/// Milliseconds for which a message that is sent again is recognized while its client may not know of it (M14).
+/// The duplicate detection window in milliseconds, for a message whose client may have missed our reply (M14).
 pub const REDELIVERY_MS: u64 = 5 * 24 * HOUR_MS;
 
-/// Milliseconds for which a queued delivery is tried, before its sender is told that it failed (RFC 5321 4.5.4.1).
+/// Milliseconds for which a queued delivery is retried before it bounces (RFC 5321 4.5.4.1).
 pub const QUEUED_MS: u64 = 5 * 24 * HOUR_MS;
 
-/// Milliseconds for which a group remembers of a message that it has what some group may have in its queue: longer than
-/// any group has.
+/// Milliseconds for which a group remembers a delivered message that may still be in a queue. Longer than any queue holds it.
 pub const EPISODE_MS: u64 = QUEUED_MS + 24 * HOUR_MS;
 
-/// Milliseconds until a queued delivery is tried; doubled with each attempt, up to [`QUEUE_RETRY_MS_MAX`].
+/// Initial retry delay of a queued delivery in milliseconds. Doubles with each attempt, up to [`QUEUE_RETRY_MS_MAX`].
 pub const QUEUE_RETRY_MS_MIN: u64 = 5_000;
 /// See [`QUEUE_RETRY_MS_MIN`].
 pub const QUEUE_RETRY_MS_MAX: u64 = 300_000;
@@ -214,16 +214,16 @@ pub const QUEUE_RETRY_MS_MAX: u64 = 300_000;
 /// Queued deliveries that one query returns; it ends its page earlier after [`DETAILS_BYTES`].
 pub const QUEUE_PAGE: usize = 256;
 
-/// Queued deliveries of a group that are counted.
+/// The cap when counting a group's queued deliveries.
 pub const QUEUE_COUNT_MAX: usize = 100_000;
 
 /// Queued deliveries that one command changes.
 pub const QUEUED_PER_COMMAND: usize = 1_000;
 
-/// Recipients elsewhere of one message. They are queued by one entry.
+/// Remote recipients of one message. One entry queues them all.
 pub const OUTBOUND_RECIPIENTS_MAX: usize = 1_000;
 
-/// Recipients of one row of the outbound queue: every server takes so many in one transaction (RFC 5321 4.5.3.1.8).
+/// Recipients of one outbound row. Every server must accept this many per transaction (RFC 5321 4.5.3.1.8).
 pub const OUTBOUND_ROW_RECIPIENTS_MAX: usize = 100;
 
 /// Rows of the outbound queue that one command changes.
@@ -232,22 +232,22 @@ pub const OUTBOUND_ROWS_PER_COMMAND: usize = 512;
 /// Largest prefix of a message for other sites: signatures and trace headers.
 pub const OUTBOUND_PREFIX_BYTES_MAX: usize = 16 << 10;
 
-/// Bytes that the outbound queue keeps of the far side's last reply, for each recipient.
+/// Bytes of the remote server's last reply that the outbound queue stores per recipient.
 pub const LAST_WORDS_BYTES_MAX: usize = 512;
 
-/// Milliseconds for which a claim on an outbound row holds without renewal. The mail that a dead node was sending waits so long.
+/// Milliseconds for which a claim on an outbound row holds without renewal. Mail that a failed node was sending waits this long.
 pub const CLAIM_MS: u64 = 60_000;
 
-/// Milliseconds until mail for another site is tried again: greylisting is over by then. Doubled with each attempt, up to
+/// Initial retry delay of outbound mail in milliseconds, long enough for greylisting. Doubles with each attempt, up to
 /// [`OUTBOUND_RETRY_MS_MAX`].
 pub const OUTBOUND_RETRY_MS_MIN: u64 = 300_000;
 /// See [`OUTBOUND_RETRY_MS_MIN`].
 pub const OUTBOUND_RETRY_MS_MAX: u64 = HOUR_MS;
 
-/// Milliseconds after which a sender is told that mail for another site is delayed.
+/// Milliseconds after which the sender of outbound mail gets a delay notification.
 pub const DELAY_TOLD_AFTER_MS: u64 = 4 * HOUR_MS;
 
-/// Milliseconds until a notice that could not be placed is tried again.
+/// Retry delay in milliseconds for a DSN that could not be queued or delivered.
 pub const NOTICE_RETRY_MS: u64 = 30_000;
 
 /// Milliseconds for which a group remembers the sender behind a short SRS address, from the last message that used it.
@@ -258,10 +258,11 @@ pub const ALLOWANCE_HOUR_MS: u64 = HOUR_MS;
 /// Milliseconds over which `recipients_per_day` is counted.
 pub const ALLOWANCE_DAY_MS: u64 = 24 * HOUR_MS;
 
-/// Daily allowances that are held for one originator in a day. Further mail is deferred: held mail fills disks, too.
+/// Mail that is held for one originator per day, as a multiple of its daily rate limit. Further mail is deferred, because held
+/// mail fills disks too.
 pub const HELD_ALLOWANCES_MAX: u32 = 10;
 
-/// Messages that look the same of which a recipient's group remembers, for what a queue may still hold of them.
+/// Identical messages that a recipient's group remembers, to deduplicate attempts that are still queued.
 pub const KNOWN_MAX: usize = 16;
 
 /// Longest reverse or forward path, or Message-ID, that a queued delivery keeps, in bytes.
@@ -270,61 +271,61 @@ pub const PATH_BYTES_MAX: usize = 1 << 10;
 /// Deliveries that one command closes.
 pub const CLOSES_PER_COMMAND: usize = 1_000;
 
-/// Deliveries of one group that wait to be closed. Past it the oldest stay open for the whole window: the price is that
-/// the same message, sent again on purpose, is taken for a repetition.
+/// Pending closes per group. Beyond this the oldest deliveries stay open for the whole window, so a message that is deliberately
+/// sent again counts as a duplicate.
 pub const CLOSES_WAITING_MAX: usize = 50_000;
 
-/// How often deliveries are closed.
+/// Interval at which deliveries are closed.
 pub const CLOSE_EVERY: Duration = Duration::from_secs(1);
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// Pieces that one body writer has on their way at a time: bounds the memory of a large message that arrives.
+/// Pieces that one body writer has in flight. Bounds the memory for a large incoming message.
 pub const PIECES_IN_FLIGHT: usize = 3;
 
 /// Pieces that a body reader fetches ahead of its client.
 pub const PIECES_READ_AHEAD: usize = 2;
 
-/// Time for one command. SMTP answers the end of data within 30 s (RFC 5321 allows ten minutes, clients do not wait).
+/// Timeout for one command. SMTP answers the end of data within 30 s (RFC 5321 allows ten minutes, but clients do not wait).
 pub const COMMAND_WITHIN: Duration = Duration::from_secs(20);
 
-/// Time for one command of a transaction over several groups that may be queued, and for one piece of its body: a group
-/// out of reach must leave time for the queue of another one.
+/// Timeout for one command or body piece of a multi-group transaction that may be queued. An unreachable group must leave time to
+/// queue in another one.
 pub const DIRECT_WITHIN: Duration = Duration::from_secs(8);
 
-/// Time for queueing in one group. Two are tried.
+/// Timeout for queueing in one group. Two groups are tried.
 pub const ENQUEUE_WITHIN: Duration = Duration::from_secs(4);
 
-/// Time for one query or one body piece.
+/// Timeout for one query or one body piece.
 pub const READ_WITHIN: Duration = Duration::from_secs(10);
 
-/// Time for the check of an account, or of all bodies of a group.
+/// Timeout for the check of an account, or of all bodies of a group.
 pub const CHECK_WITHIN: Duration = Duration::from_secs(90);
 /// Accounts of one group whose sizes are read at once for an administrator.
 pub const USAGES_AT_ONCE: usize = 4;
 
-/// Time that a SELECT gives the claim of `\Recent`; without it the messages are recent in a later session.
+/// Timeout for the `\Recent` claim of a SELECT. After a timeout the messages are recent in a later session.
 pub const RECENT_WITHIN: Duration = Duration::from_secs(2);
 
-/// How often a maildrop lock is renewed by its session.
+/// Interval at which a session renews its maildrop lock.
 pub const MAILDROP_RENEW: Duration = Duration::from_secs(5);
 
-/// How often the groups led here are looked at for what is due.
+/// Interval at which a leader checks its groups for due work.
 pub const SWEEP_EVERY: Duration = Duration::from_secs(60);
 
-/// Sweeps of one group in a row, before the next group has its turn; and as many commands that erase its removed accounts.
+/// Consecutive sweeps of one group before moving to the next. Also limits consecutive commands that erase its removed accounts.
 pub const SWEEPS_PER_TURN: usize = 50;
 
-/// How long a DELETE sweeps the mailboxes that were deleted before it, if these fill the allowance of the account.
+/// How long a DELETE sweeps previously deleted mailboxes if these fill the account's retention allowance.
 pub const DELETE_SWEEPS_WITHIN: Duration = Duration::from_secs(20);
 
-/// Findings after which a check stops writing more down.
+/// Maximum findings that a check records.
 pub const FINDINGS_MAX: usize = 100;
 
 /// Rows that a check of an account, or of all bodies has in memory at once.
 pub const CHECKED_ROWS: usize = 1_024;
 
-/// Groups that are asked to queue what another one could not take.
+/// Groups that are tried for queueing a failed delivery.
 pub const SOURCES_TRIED: usize = 2;
 
 const _: () = assert!(2 * MAILDROP_RENEW.as_millis() < MAILDROP_LEASE_MS as u128);
@@ -363,7 +364,7 @@ const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= KEPT_BYTES
 const _: () = assert!(KEPT_FIELDS_MESSAGE_BYTES_MAX <= DETAILS_BYTES);
 // The fields of an expunged message are gone within a day.
 const _: () = assert!(KEPT_BODY_MS / 1_000 + KEPT_FIELDS_FOR.as_secs() + 2 * SWEEP_EVERY.as_secs() < 24 * 3_600);
-// Every account can tell a whole page of expunges.
+// Every account retains enough tombstones for a whole page of expunges.
 const _: () = assert!(PAGE_ROWS as u64 <= KEPT_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES);
 const _: () = assert!(DETAILS_PER_QUERY <= MESSAGES_PER_APPEND);
 const _: () = assert!(

@@ -11,7 +11,7 @@ use crate::query::AnyQuery;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 
-/// What the log of a mail group means. Has no state of its own.
+/// Applies the log of a mail group. Has no state of its own.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct MailMachine;
 
@@ -36,7 +36,7 @@ impl StateMachine for MailMachine {
         }
     }
 
-    /// What cannot be read is rejected by `apply` and leaves an entry behind all the same.
+    /// An undecodable command counts as growth: `apply` rejects it, but its entry still takes space.
     fn grows(&self, payload: &[u8]) -> bool {
         codec::open::<AnyCommand>("command", payload).map_or(true, |command| command.grows())
     }

@@ -2,7 +2,7 @@
 
 use minicbor::{Decode, Encode};
 
-/// A bound that a user ran into.
+/// A limit that a user exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, thiserror::Error)]
 #[cbor(index_only)]
 pub enum LimitKind {
@@ -26,7 +26,7 @@ pub enum LimitKind {
     #[n(4)]
     #[error("too many messages at once")]
     Messages,
-    /// The mailbox has given its last UID.
+    /// The mailbox has used its last UID.
     #[n(5)]
     #[error("the mailbox has no UIDs left")]
     Uids,
@@ -34,7 +34,7 @@ pub enum LimitKind {
     #[n(6)]
     #[error("the message or its headers are too large")]
     Size,
-    /// A name that came out longer or deeper than a name may be.
+    /// A resulting name is too long or too deep.
     #[n(7)]
     #[error("the mailbox name is too long")]
     NameLength,
@@ -71,7 +71,7 @@ pub enum Rejection {
     #[n(3)]
     #[error("the mailbox cannot be selected")]
     NotSelectable,
-    /// INBOX is there for ever.
+    /// INBOX cannot be deleted.
     #[n(4)]
     #[error("INBOX cannot be deleted")]
     InboxStays,
@@ -87,15 +87,15 @@ pub enum Rejection {
     #[n(7)]
     #[error("the quota is used up")]
     OverQuota,
-    /// A bound.
+    /// A limit was exceeded.
     #[n(8)]
     #[error("{0}")]
     Limit(#[n(0)] LimitKind),
-    /// The upload was given up, swept, or lacks a piece.
+    /// The upload was aborted, swept, or lacks a piece.
     #[n(9)]
     #[error("the upload is gone")]
     UploadGone,
-    /// The UIDs named belong to another life of the mailbox.
+    /// The UIDs belong to another UIDVALIDITY of the mailbox.
     #[n(10)]
     #[error("UIDVALIDITY has changed")]
     UidValidityChanged,
@@ -107,7 +107,7 @@ pub enum Rejection {
     #[n(12)]
     #[error("the maildrop lock is lost")]
     MaildropLockLost,
-    /// A UIDL that is not legal, taken, or of the form that is kept for messages without one.
+    /// A UIDL that is invalid, already in use, or in the form reserved for default UIDLs.
     #[n(13)]
     #[error("this UIDL cannot be given")]
     BadUidl,
@@ -123,7 +123,7 @@ pub enum Rejection {
     #[n(16)]
     #[error("a mailbox below Trash has no special use, and INBOX cannot be Trash or Junk")]
     UnfitForUse,
-    /// A mailbox was to lose a special use that its name gives it.
+    /// The command would remove a special use that the mailbox has by its name.
     #[n(60)]
     #[error("the mailbox has a special use by its name: give that use to another mailbox, or rename this one")]
     UseByName,
@@ -139,7 +139,7 @@ pub enum Rejection {
     #[n(80)]
     #[error("a restored folder takes nothing new, since it goes by itself: rename it to keep it")]
     RestoredMailbox,
-    /// Another restore has added messages since this one looked. From level 10 on.
+    /// Another restore has added messages since this one made its selection. From level 10 on.
     #[n(81)]
     #[error("another restore is at work in this account")]
     OtherRestore,

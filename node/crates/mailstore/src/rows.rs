@@ -1,8 +1,8 @@
-//! Reading and changing rows: what views and running commands have in common, and the scratch in which one command works.
+//! Row access shared by views and running commands, and the write buffer of one command.
 //!
 //! Invariants
 //! - A command's changes reach the transaction together when it succeeds, and not at all when it is rejected.
-//! - A row that cannot be read stops the replica: guessing would make it differ from the others.
+//! - An undecodable row stops the replica, because guessing would make it diverge from the others.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -18,7 +18,7 @@ use crate::rejection::Rejection;
 /// Why a command or query ends without its answer.
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// A deterministic no.
+    /// A deterministic rejection.
     Rejected(Rejection),
     /// The replica stops.
     Shelf(ShelfError),
@@ -38,7 +38,7 @@ impl From<ShelfError> for Failure {
 
 impl From<CodecError> for Failure {
     fn from(error: CodecError) -> Self {
-        // The shelf's own name is not known up here; whoever stops the replica says it.
+        // The shelf's name is not known at this layer. The code that stops the replica reports it.
         Self::Shelf(ShelfError::damage(
             &ShelfLabel::new("of the replica", 0),
             "read mail state",
@@ -47,9 +47,9 @@ impl From<CodecError> for Failure {
     }
 }
 
-/// A row that other rows say must be there is not.
+/// The error for a missing row that other rows refer to.
 pub(crate) fn missing(what: &'static str) -> Failure {
-    CodecError::new(what, "it is not there, though others refer to it").into()
+    CodecError::new(what, "it is missing, but other rows refer to it").into()
 }
 
 pub(crate) type Row = (Vec<u8>, Bytes);
@@ -62,7 +62,7 @@ pub(crate) trait Rows {
     /// The first `limit` rows of a range.
     fn rows(&self, range: &KeyRange, limit: usize) -> Result<Vec<Row>, ShelfError>;
 
-    /// Visits the rows of a range in order, without copying them where that can be.
+    /// Visits the rows of a range in order, without copying where possible.
     fn visit(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
 
     /// The bytes of several rows, in the order of `keys`.
@@ -70,8 +70,8 @@ pub(crate) trait Rows {
         keys.iter().map(|key| self.bytes(key)).collect()
     }
 
-    /// The same for rows that mostly stand side by side, in any order: one scan takes a fraction of as many searches. Where
-    /// too many others lie between them, the rest is searched for.
+    /// Like `many`, for mostly adjacent rows in any order. One scan is much cheaper than as many point lookups. Falls back to
+    /// lookups if too many other rows lie between them.
     fn neighbours(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         // One row may be in memory. A scan always goes to the database.
         if let [key] = keys {
@@ -149,7 +149,7 @@ fn collect(rows: &mut Vec<Row>, limit: usize, key: &[u8], value: &[u8]) -> Contr
     }
 }
 
-/// The scratch of one command.
+/// The write buffer of one command.
 pub(crate) struct Work<'t, 'v> {
     txn: &'t mut StateTxn<'v>,
     at: AppliedAt,
@@ -216,7 +216,7 @@ impl<'t, 'v> Work<'t, 'v> {
         self.events.push((topic, event));
     }
 
-    /// Hands everything to the transaction.
+    /// Commits all changes to the transaction.
     pub(crate) fn keep(self) {
         for (key, value) in self.changed {
             match value {
@@ -233,7 +233,7 @@ impl<'t, 'v> Work<'t, 'v> {
         }
     }
 
-    /// Forgets everything; a blob that came with the command has no user then.
+    /// Discards all changes, and frees the blob that came with the command.
     pub(crate) fn drop_all(self) {
         if self.at.blob_len.is_some() {
             self.txn.free_blob(self.at.index);

@@ -20,7 +20,7 @@ pub struct UidRange {
 }
 
 impl UidSet {
-    /// The set of some ranges in any order; a range the wrong way round is turned, as IMAP allows.
+    /// Builds a set from ranges in any order. A reversed range is normalized, since IMAP allows those.
     #[must_use]
     pub fn of_ranges(ranges: impl IntoIterator<Item = (Uid, Uid)>) -> Self {
         let turned = ranges.into_iter().map(|(a, b)| UidRange {
@@ -66,7 +66,7 @@ impl UidSet {
         self.0.get(at).is_some_and(|range| range.first <= uid)
     }
 
-    /// Whether ranges ascend and are not the wrong way round: what decoding alone does not say.
+    /// Whether the ranges ascend and none is reversed. Decoding does not check that.
     pub(crate) fn is_legal(&self) -> bool {
         let each = self.0.iter().all(|range| range.first <= range.last);
         each && self.0.windows(2).all(|pair| pair[0].last < pair[1].first)

@@ -1,5 +1,5 @@
-//! AdvanceRecent: a session takes `\Recent` for all messages that no session had yet (RFC 3501, section 2.3.2; DESIGN
-//! M8). Since it is a command, over all nodes no two sessions get the same message.
+//! AdvanceRecent: a session claims `\Recent` for all messages that no session has claimed yet (RFC 3501, section 2.3.2; DESIGN
+//! M8). The claim goes through the log, so no two sessions in the cluster get the same message.
 
 use mail_model::{AccountId, MailboxId};
 use minicbor::{Decode, Encode};
@@ -8,13 +8,13 @@ use crate::command::GroupCommand;
 use crate::rows::{Failure, Work};
 use crate::state::AccountWork;
 
-/// See the module.
+/// Claims the unclaimed `\Recent` messages of a mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AdvanceRecent {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
 }
@@ -22,10 +22,10 @@ pub struct AdvanceRecent {
 /// The UIDs that are recent in the session: `from <= uid < to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ClaimedRecent {
-    /// The first one.
+    /// The first UID.
     #[n(0)]
     pub from: u64,
-    /// The first one past them.
+    /// The end of the range, exclusive.
     #[n(1)]
     pub to: u64,
 }

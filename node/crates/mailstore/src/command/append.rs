@@ -11,16 +11,16 @@ use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, BodySource, NewInstance, adopt, keyword_bits, thread_of};
 use crate::uid_set::UidRange;
 
-/// See the module.
+/// Appends messages to a mailbox atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AppendMessages {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Where to.
+    /// The target mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// Makes the ids of the new messages.
+    /// Seed for the ids of the new messages.
     #[n(2)]
     pub seed: IdSeed,
     /// At least one. At most one of them is inline, since an entry has one blob.
@@ -43,7 +43,7 @@ pub struct AppendItem {
     /// As in [`crate::command::Deliver`].
     #[n(3)]
     pub thread_keys: Vec<ThreadKey>,
-    /// What another server called it, for import.
+    /// Its POP3 identity on the previous server, for import.
     #[n(4)]
     pub pop3: Option<Pop3Identity>,
     /// As in [`crate::command::DeliverTo`].
@@ -51,7 +51,7 @@ pub struct AppendItem {
     pub downgraded_size: Option<u32>,
 }
 
-/// Where the messages are: APPENDUID (RFC 4315, section 3).
+/// The UIDs of the appended messages: APPENDUID (RFC 4315, section 3).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Appended {
     /// UIDVALIDITY of the mailbox.

@@ -1,4 +1,4 @@
-//! AppendToSelected: APPEND by a session that has selected the mailbox. It takes `\Recent` in the same entry (DESIGN M8).
+//! AppendToSelected: APPEND by a session that has selected the mailbox. It claims `\Recent` in the same entry (DESIGN M8).
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::command::{AdvanceRecent, AppendMessages, Appended, ClaimedRecent, GroupCommand};
 use crate::rows::{Failure, Work};
 
-/// See the module.
+/// [`AppendMessages`] followed by [`AdvanceRecent`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AppendToSelected(#[n(0)] pub AppendMessages);
 

@@ -1,6 +1,6 @@
-//! ChangeOutbound: an administrator steers rows of the outbound queue.
+//! ChangeOutbound: administrator actions on rows of the outbound queue.
 //!
-//! No change ends a claim: an attempt that has begun may still deliver the message.
+//! No action ends a claim: an attempt in progress may still deliver the message.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -13,40 +13,41 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{OutboundWork, forget_allowance, outbound_message, outbound_row};
 
-/// See the module.
+/// Applies one administrator action to outbound rows.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ChangeOutbound {
-    /// What is done.
+    /// The action.
     #[n(0)]
     pub change: OutboundChange,
-    /// To which rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
+    /// The rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(1)]
     pub names: Vec<OutboundName>,
 }
 
-/// What an administrator does to a row.
+/// An administrator action on a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum OutboundChange {
     /// Makes the next attempt due now, unless the row is held.
     #[n(0)]
     Retry,
-    /// Stops attempts. A held row is never given up.
+    /// Stops delivery attempts. A held row never expires.
     #[n(1)]
     Hold,
-    /// Ends a hold. The row has its whole time again. If an allowance held it, its originator begins a new hour and day.
+    /// Ends a hold and restarts the row's queue lifetime. If a rate limit caused the hold, resets the originator's hourly and
+    /// daily counters.
     #[n(2)]
     Release,
-    /// Gives up the recipients who wait, and tells the sender.
+    /// Fails the pending recipients and sends a bounce.
     #[n(3)]
     Bounce,
-    /// Removes the row, and tells nobody.
+    /// Removes the row without a bounce.
     #[n(4)]
     Remove,
 }
 
 impl GroupCommand for ChangeOutbound {
-    /// For each row, whether it was there and the change applied to it.
+    /// For each row, whether it existed and the action applied to it.
     type Reply = Vec<bool>;
 
     fn level(&self) -> Level {
@@ -74,7 +75,7 @@ impl GroupCommand for ChangeOutbound {
     }
 }
 
-/// An administrator who releases what an allowance has held vouches for the originator.
+/// Resets the originator's rate limit if it caused the hold: by releasing the row, the administrator vouches for the originator.
 fn renew_allowance(work: &mut Work<'_, '_>, name: OutboundName) -> Result<(), Failure> {
     match outbound_row(work, name)?.and_then(|row| row.hold) {
         Some(Hold::HourlyAllowance | Hold::DailyAllowance) => {
@@ -86,7 +87,8 @@ fn renew_allowance(work: &mut Work<'_, '_>, name: OutboundName) -> Result<(), Fa
 }
 
 impl OutboundChange {
-    /// Whether it ends the attempts for a recipient of the row. The administrator means the row, and not a message that it bounces.
+    /// Whether the action ends delivery attempts for a recipient of the row. It targets only the row: if the row is a bounce, the
+    /// bounced message must be retained.
     fn gives_up(self, rows: &impl Rows, name: OutboundName) -> Result<bool, Failure> {
         Ok(match self {
             Self::Bounce => outbound_row(rows, name)?.is_some_and(|row| row.waiting().next().is_some()),
@@ -95,7 +97,7 @@ impl OutboundChange {
         })
     }
 
-    /// Returns whether it applies to the row.
+    /// Applies the action. Returns `false` if it is not applicable to the row.
     fn make(self, row: &mut OutboundRow, now_ms: u64) -> bool {
         match self {
             Self::Retry if row.is_active() => row.attempt_ms = row.attempt_ms.min(now_ms),

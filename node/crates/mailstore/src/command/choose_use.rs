@@ -1,5 +1,5 @@
-//! ChooseUse and CreateWithUses: a person says which mailbox has a special use (RFC 6154). The last choice holds. It stays with
-//! its mailbox under any name, and ends with it.
+//! ChooseUse and CreateWithUses: the user assigns a special use to a mailbox (RFC 6154). The last assignment wins. It survives
+//! renames and ends when the mailbox is deleted.
 
 use std::collections::BTreeSet;
 
@@ -11,21 +11,21 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, INBOX, all_mailboxes, find, holders};
 
-/// A choice among the mailboxes that exist.
+/// Assigns a special use to an existing mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ChooseUse {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The use.
     #[n(1)]
     pub special: SpecialUse,
-    /// Its mailbox; `None` lets the names decide again.
+    /// Its mailbox; `None` reverts to detection by mailbox name.
     #[n(2)]
     pub mailbox: Option<MailboxName>,
 }
 
-/// `CREATE name (USE (...))`: the mailbox is made with all its uses, or not at all.
+/// `CREATE name (USE (...))`: creates the mailbox with all its uses, or not at all.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CreateWithUses {
     /// The mailbox.
@@ -64,7 +64,7 @@ impl GroupCommand for CreateWithUses {
         let id = self.create.apply(work)?;
         let mut account = AccountWork::begin(work, self.create.account)?;
         choose(&mut account, &self.uses, Some(id), OtherUses::Stay)?;
-        // Making the mailbox was the one step of this command (DESIGN M3).
+        // Creating the mailbox already advanced the modseq; a command does so only once (DESIGN M3).
         account.finish_quietly();
         Ok(id)
     }
@@ -74,7 +74,7 @@ impl GroupCommand for CreateWithUses {
     }
 }
 
-/// What becomes of the uses that the chosen mailbox has already.
+/// Whether the chosen mailbox retains its other special uses.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum OtherUses {
     Stay,
@@ -114,7 +114,7 @@ pub(super) fn choose(
     account.check_open(id)?;
     let holders = holders(&all);
     for special in uses {
-        // Mail programs empty these two by themselves.
+        // Mail clients empty Trash and Junk automatically.
         let empties_inbox = id == INBOX && matches!(special, SpecialUse::Trash | SpecialUse::Junk);
         if empties_inbox || holders.get(special) != Some(&id) {
             return Err(Rejection::UnfitForUse.into());

@@ -1,6 +1,6 @@
-//! Claims on rows of the outbound queue (DESIGN D28): a node takes them, renews them, or gives them all back.
+//! Claims on rows of the outbound queue (DESIGN D28): a node acquires them, renews them, or releases them all.
 //!
-//! Invariant: a row has one claim at a time. It gets another only after the end of that one, or after its holder gave it up.
+//! Invariant: a row has at most one claim. It can be claimed again only after that claim expires or its holder releases it.
 
 use mail_model::{Level, LogIndex, NodeId};
 use minicbor::{Decode, Encode};
@@ -15,13 +15,13 @@ use crate::state::OutboundWork;
 /// Claims the rows of one lane that are due, the earliest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ClaimOutbound {
-    /// Who claims.
+    /// The claiming node.
     #[n(0)]
     pub node: NodeId,
-    /// From where.
+    /// The sub-queue to claim from.
     #[n(1)]
     pub lane: Lane,
-    /// The lane is meant for another node, which does not serve it.
+    /// Failover: the lane is assigned to another node, which is not serving it.
     #[n(2)]
     pub stands_in: bool,
     /// The most recipients that the rows may have together; at most [`OUTBOUND_ROWS_PER_COMMAND`].
@@ -29,7 +29,7 @@ pub struct ClaimOutbound {
     pub recipients_max: u32,
 }
 
-/// What a node has claimed. The index of the entry names the claims.
+/// The claimed rows. The log index of the entry identifies the claims.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Claimed {
     /// The rows.
@@ -75,7 +75,7 @@ impl GroupCommand for ClaimOutbound {
     }
 }
 
-/// Moves the end of claims.
+/// Extends the expiry time of claims.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RenewClaims {
     /// Rows, each with the entry that granted its claim; at most [`OUTBOUND_ROWS_PER_COMMAND`].
@@ -84,7 +84,7 @@ pub struct RenewClaims {
 }
 
 impl GroupCommand for RenewClaims {
-    /// For each claim, whether it was renewed. It is not if it is lost, or if an administrator has stopped the row.
+    /// For each claim, whether it was renewed. Renewal fails if the claim is lost or an administrator has stopped the row.
     type Reply = Vec<bool>;
 
     fn level(&self) -> Level {
@@ -111,7 +111,7 @@ impl GroupCommand for RenewClaims {
     }
 }
 
-/// Ends claims of a node that works on none of them: it stops, or has just started.
+/// Releases the claims of a node that is shutting down or has just started, and so works on none of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GiveClaimsBack {
     /// The holder.

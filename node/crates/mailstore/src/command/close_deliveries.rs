@@ -1,5 +1,5 @@
-//! CloseDeliveries: the clients of these deliveries went on after our `250`, so they know of them; what looks the same
-//! from now on is another message (DESIGN M14).
+//! CloseDeliveries: records that the clients of these deliveries received our `250`, because they sent another command. From now
+//! on an identical message counts as new and not as a retry (DESIGN M14).
 
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
@@ -14,10 +14,10 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{Redelivery, due_row};
 
-/// See the module.
+/// Ends duplicate detection for deliveries.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CloseDeliveries {
-    /// At most [`CLOSES_PER_COMMAND`]. What is closed or forgotten already is passed over.
+    /// At most [`CLOSES_PER_COMMAND`]. Deliveries that are already closed or expired are skipped.
     #[n(0)]
     pub deliveries: Vec<ClosedDelivery>,
 }
@@ -28,34 +28,34 @@ pub struct ClosedDelivery {
     /// The recipient.
     #[n(0)]
     pub account: AccountId,
-    /// What it looks like.
+    /// The key for duplicate detection.
     #[n(1)]
     pub key: DeliveryKey,
     /// The transaction that delivered it.
     #[n(2)]
     pub delivery: DeliveryId,
-    /// What else there may be of it.
+    /// Where other attempts at this delivery may be queued.
     #[n(3)]
     pub reach: Reach,
-    /// When the attempt began that got our reply, in milliseconds since 1970.
+    /// Start of the attempt whose reply the client received, in milliseconds since 1970.
     #[n(4)]
     pub heard_ms: u64,
 }
 
-/// What the group has to do with the recipient, and whether the message may wait anywhere.
+/// The group's role in the delivery, and whether the message may still be queued anywhere.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Reach {
-    /// It is the recipient's group, and the transaction left nothing in any queue.
+    /// The recipient's group. The transaction left nothing in any queue.
     #[n(0)]
     Alone,
-    /// It is the recipient's group; an attempt, this one or an earlier one, may wait in another group's queue.
+    /// The recipient's group. This attempt or an earlier one may be in another group's queue.
     #[n(1)]
     Target,
-    /// It is such another group.
+    /// Another group, whose queue may hold an attempt.
     #[n(2)]
     Source,
-    /// From level 7: the recipient is at another site, and this group has queued the message. The account means nothing.
+    /// From level 7: the recipient is at another site, and this group has queued the message. The account is ignored.
     #[n(3)]
     Elsewhere,
 }
@@ -83,7 +83,7 @@ impl GroupCommand for CloseDeliveries {
                 close_taken(work, closed)?;
                 continue;
             }
-            // This alone makes a row where none was.
+            // Only `Target` can create a row, so only it must check for an erased account.
             if closed.reach == Reach::Target && work.bytes(&key::erased(closed.account))?.is_some() {
                 continue;
             }
@@ -99,7 +99,7 @@ impl GroupCommand for CloseDeliveries {
     }
 }
 
-/// Every attempt at this message that waits here is one that the client knows of.
+/// Marks the queued attempts at this message as acknowledged by the client.
 fn close_queued(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
     for (row_key, bytes) in work.rows(&key::queued_like(closed.key), QUEUED_PER_COMMAND)? {
         let row: QueuedRow = codec::open("queue row", &bytes)?;
@@ -111,7 +111,7 @@ fn close_queued(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), 
     Ok(())
 }
 
-/// The client knows that the message is on its way. One that it sent later stays open.
+/// The client knows that the message is queued. An identical message that it sent later stays open.
 fn close_taken(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
     let row: Option<TakenRow> = work.row("taken row", &key::taken(closed.key))?;
     if let Some(row) = row.filter(|row| row.received_ms <= closed.heard_ms) {

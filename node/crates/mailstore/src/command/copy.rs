@@ -1,5 +1,5 @@
-//! CopyMessages and CopyStep: COPY (RFC 3501, section 6.4.7): all messages or none; flags, INTERNALDATE, EMAILID, THREADID and
-//! prefix go along, the body is shared. UIDs that are gone by now are passed over.
+//! CopyMessages and CopyStep: COPY (RFC 3501, section 6.4.7), of all messages or none. A copy has the same flags, INTERNALDATE,
+//! EMAILID, THREADID and prefix, and shares the body. UIDs that no longer exist are skipped.
 
 use mail_model::{AccountId, Level, MailboxId, Uid, UidValidity};
 use minicbor::{Decode, Encode};
@@ -12,19 +12,19 @@ use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, hot_rows};
 use crate::uid_set::{UidRange, UidSet};
 
-/// See the module.
+/// Copies messages atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CopyMessages {
-    /// Whose mailboxes.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Where from.
+    /// The source mailbox.
     #[n(1)]
     pub from: MailboxId,
     /// Which messages, at most [`MESSAGES_PER_COPY`].
     #[n(2)]
     pub uids: UidSet,
-    /// Where to.
+    /// The target mailbox.
     #[n(3)]
     pub to: MailboxId,
 }
@@ -35,15 +35,16 @@ pub struct CopyStep {
     /// What this entry copies.
     #[n(0)]
     pub copy: CopyMessages,
-    /// What further steps will copy. The entry is refused unless that fits too, but reserves no room for it.
+    /// The amount that later steps will copy. The entry is rejected unless that fits too, but it reserves no quota.
     #[n(1)]
     pub later: Amount,
-    /// The account counts as over its quota, so only Trash takes the copies. Full shelves let such an entry pass.
+    /// Treats the account as over quota, so only Trash accepts the copies. Such an entry is accepted even when the shelves are
+    /// full.
     #[n(2)]
     pub only_to_delete: bool,
 }
 
-/// Where the copies are: COPYUID (RFC 4315, section 3).
+/// The UIDs of the copies: COPYUID (RFC 4315, section 3).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Copied {
     /// UIDVALIDITY of the target.

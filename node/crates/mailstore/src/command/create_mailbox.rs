@@ -1,4 +1,4 @@
-//! CreateMailbox: CREATE (RFC 3501, section 6.3.3), with the mailboxes above that are missing.
+//! CreateMailbox: CREATE (RFC 3501, section 6.3.3), including missing parent mailboxes.
 
 use mail_model::{AccountId, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
@@ -8,10 +8,10 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, TOP, child, find};
 
-/// See the module. Answers the id of the new mailbox: MAILBOXID (RFC 8474).
+/// Creates a mailbox. Replies with its id: MAILBOXID (RFC 8474).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CreateMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// Its name.
@@ -31,13 +31,13 @@ impl GroupCommand for CreateMailbox {
     }
 }
 
-/// Makes a mailbox that can hold messages, with everything above it.
+/// Creates a selectable mailbox and its missing parents.
 pub(super) fn make(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
     let parent = make_parents(account, name)?;
     let special_use = account.use_of_name(parent, name.leaf())?;
     match child(account.work, account.account, parent, name.leaf())? {
         None => account.create(parent, name.leaf(), special_use),
-        // It was deleted while mailboxes lay below it; its id and UIDVALIDITY are new since then.
+        // It was deleted while it had children, and got a new id and UIDVALIDITY then.
         Some(id) if account.mailbox(id)?.no_select => {
             account.check_open(id)?;
             let row = account.touch(id)?;
@@ -48,7 +48,8 @@ pub(super) fn make(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) ->
     }
 }
 
-/// The mailbox for mail that comes back, made if it is not there. Many mail programs show only what is subscribed.
+/// Finds or creates the target mailbox of a restore or undelete. `subscribes` exists because many mail clients show only
+/// subscribed mailboxes.
 pub(super) fn find_or_make(
     account: &mut AccountWork<'_, '_, '_>,
     to: &MailboxName,
@@ -69,7 +70,7 @@ pub(super) fn find_or_make(
     make(account, to)
 }
 
-/// A name that was decoded was not checked by that.
+/// Validates a decoded name; decoding does not.
 pub(super) fn check_name(name: &MailboxName) -> Result<(), Rejection> {
     match MailboxName::new(name.as_str()) {
         Ok(checked) if checked == *name => Ok(()),
@@ -77,7 +78,7 @@ pub(super) fn check_name(name: &MailboxName) -> Result<(), Rejection> {
     }
 }
 
-/// The mailbox above `name`, made with everything above it if need be.
+/// Returns the parent of `name`, creating missing ancestors.
 pub(super) fn make_parents(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
     let mut at = TOP;
     let leaves: Vec<_> = name.leaves().collect();

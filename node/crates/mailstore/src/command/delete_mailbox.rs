@@ -1,5 +1,5 @@
-//! DeleteMailbox: DELETE (RFC 3501, section 6.3.4). With mailboxes below it, a name stays that only holds those. The
-//! messages are gone at once; their rows go in steps, now and by sweeps.
+//! DeleteMailbox: DELETE (RFC 3501, section 6.3.4). If the mailbox has children, its name remains as `\Noselect`. The messages
+//! disappear at once; their rows are removed in batches, by this command and by later sweeps.
 
 use mail_model::{AccountId, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
@@ -13,10 +13,10 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{AccountWork, Fate, INBOX, find, leave_to_sweeps};
 
-/// See the module.
+/// Deletes a mailbox by name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeleteMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// Its name.

@@ -1,14 +1,15 @@
-//! Deliver: one message for one or more accounts of the group, into INBOX or Junk. The recipients share the body,
-//! each has its own prefix, and each gets its own answer.
+//! Deliver: stores one message for one or more accounts of the group, in INBOX or Junk. The recipients share the body. Each has
+//! its own prefix and its own outcome.
 //!
-//! A recipient's quota may be overrun by this one message (DESIGN M13). The detail of `user+detail` is part of the
-//! envelope only: without rules, mail goes to INBOX, where its owner looks.
+//! This one message may exceed a recipient's quota (DESIGN M13). The detail of `user+detail` is part of the envelope only:
+//! without rules, mail goes to INBOX, where its owner looks.
 //!
-//! The same message sent again, by a client that may not know of the first delivery, is answered with that one and
-//! stored once (DESIGN M14): a delivery stays open until its client is known to have taken our reply.
+//! A client that missed our reply may send the message again. The retry gets the result of the first delivery, and the message is
+//! stored once (DESIGN M14). A delivery stays open for this duplicate detection until its client is known to have received the
+//! reply.
 //!
-//! A delivery over several groups may come more than once, from its front node and from the queue of another group
-//! (DESIGN D17): by the same rows it is placed once.
+//! A delivery that spans several groups may arrive more than once: from its front node and from another group's queue (DESIGN
+//! D17). The same rows deduplicate it.
 
 use mail_model::{AccountId, EmailId, InternalDate, Level, LogIndex, MailboxId, SystemFlags, Uid, UidValidity};
 use minicbor::{Decode, Encode};
@@ -24,28 +25,28 @@ use crate::state::{
     give_up_upload, mailbox_row, thread_of,
 };
 
-/// See the module.
+/// Delivers one message to recipients of this group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Deliver {
-    /// Makes the ids of the new messages.
+    /// Seed for the ids of the new messages.
     #[n(0)]
     pub seed: IdSeed,
     /// The message without its prefixes.
     #[n(1)]
     pub source: BodySource,
-    /// Message-ID first, then what it refers to.
+    /// Message-ID first, then the ids that the message refers to.
     #[n(2)]
     pub thread_keys: Vec<ThreadKey>,
     /// When it was received.
     #[n(3)]
     pub date: InternalDate,
-    /// Who gets it.
+    /// The recipients.
     #[n(4)]
     pub recipients: Vec<DeliverTo>,
     /// The mail transaction.
     #[n(5)]
     pub delivery: DeliveryId,
-    /// How it may come here once more; `None` where it cannot.
+    /// The route of a delivery that may arrive again; `None` if it cannot.
     #[n(6)]
     pub spanning: Option<Spanning>,
     /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
@@ -53,19 +54,20 @@ pub struct Deliver {
     pub received_ms: u64,
 }
 
-/// The way of a delivery whose transaction has recipients in several groups.
+/// The route of a delivery whose transaction has recipients in several groups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Spanning {
-    /// From the front node. The upload that it names stays when nobody here needs it: it may be queued.
+    /// From the front node. The upload is retained even if no recipient here needs it, because it may still be queued.
     #[n(0)]
     Direct,
     /// From a queue.
     #[n(1)]
     Queued {
-        /// The client went on after our reply to an attempt that began then: what it sent later is another message.
+        /// Start of an attempt whose reply the client received. An identical message that it sent later is new.
         #[n(0)]
         heard_ms: Option<u64>,
-        /// It waited for room. Otherwise quota was looked at before the message was taken.
+        /// The message was queued because the account was over quota. Otherwise the quota was checked before the message was
+        /// accepted.
         #[n(1)]
         #[cbor(default)]
         heeds_quota: bool,
@@ -81,10 +83,10 @@ pub struct DeliverTo {
     /// Trace headers of this delivery.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub prefix: Vec<u8>,
-    /// What the same message sent again looks like; `None` where no client could send it again.
+    /// The key for duplicate detection; `None` if no client can retry.
     #[n(2)]
     pub key: Option<DeliveryKey>,
-    /// From level 3: the message has a downgraded form, of which POP3 sends so many bytes.
+    /// From level 3: the POP3 size of the message's downgraded form in bytes, if it has one.
     #[n(3)]
     pub downgraded_size: Option<u32>,
     /// From level 8: it goes to Junk, if the account has such a mailbox or can get one.
@@ -92,7 +94,7 @@ pub struct DeliverTo {
     pub is_junk: bool,
 }
 
-/// What became of the recipients, in their order.
+/// The outcome for each recipient, in order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Delivered {
     /// The stored body, if anybody got the message: further commands may refer to it.
@@ -103,7 +105,7 @@ pub struct Delivered {
     pub outcomes: Vec<RecipientOutcome>,
 }
 
-/// What became of one recipient.
+/// The outcome for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum RecipientOutcome {
     /// It is in the mailbox.
@@ -125,7 +127,7 @@ pub enum RecipientOutcome {
     /// This recipient did not get it.
     #[n(1)]
     Rejected(#[n(0)] Rejection),
-    /// An earlier transaction put it there.
+    /// A duplicate: an earlier transaction stored it.
     #[n(2)]
     Repeated(#[n(0)] Placement),
 }
@@ -177,11 +179,11 @@ impl GroupCommand for Deliver {
     }
 }
 
-/// What the rows say of a recipient before anything is stored for anybody.
+/// The result of checking a recipient, before anything is stored.
 enum Before {
-    /// Nothing is to be done any more.
+    /// The outcome is final; nothing is to be stored.
     Decided(RecipientOutcome),
-    /// To be stored; with what is known of the same message.
+    /// The message must be stored. Holds the duplicate detection state.
     Open(Option<Box<Redelivery>>),
 }
 
@@ -194,14 +196,14 @@ impl Before {
     }
 }
 
-/// Everything that can stand in a recipient's way.
+/// Returns the reason to reject a recipient, if any.
 fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Option<Rejection>, Failure> {
     let row = match account_row(work, to.account) {
         Err(Failure::Rejected(rejection)) => return Ok(Some(rejection)),
         row => row?,
     };
     let inbox = mailbox_row(work, to.account, INBOX)?;
-    // For a sender, too many messages are a full mailbox like any other.
+    // A sender sees the message count limit as an ordinary full mailbox.
     let has_room = row.has_room_after(work.level(), Amount::default())
         && check_counts(work.level(), row.messages + 1, u64::from(inbox.messages) + 1).is_ok();
     Ok(if heeds_quota && !has_room {
@@ -220,7 +222,7 @@ impl Deliver {
             let mut known = Redelivery::read(work, to.account, key)?;
             if let Some(placed) = known.stands_for(self.attempt()) {
                 let mut account = match AccountWork::begin(work, to.account) {
-                    // It is being erased, and this row is still there. Other recipients get theirs.
+                    // The account is being erased, and this row is not removed yet. Other recipients are unaffected.
                     Err(Failure::Rejected(rejection)) => {
                         return Ok(Before::Decided(RecipientOutcome::Rejected(rejection)));
                     }

@@ -1,5 +1,5 @@
-//! DropDeleted: drops the oldest mail that a group keeps for undelete, of whichever accounts (DESIGN M15). The node that leads
-//! the group proposes it when the time of the policy is over, and when voters fill up. It removes a bounded number of rows.
+//! DropDeleted: purges the oldest mail that a group retains for undelete, across all accounts (DESIGN M15). The group's leader
+//! proposes it when the retention period ends, and when voters run low on space. It removes a bounded number of rows.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -10,13 +10,13 @@ use crate::limits::SWEEP_ROWS;
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{Deletion, Dropper};
 
-/// See the module.
+/// Purges the oldest deleted mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DropDeleted {
-    /// Only mail goes that has been kept for so many milliseconds of log time.
+    /// Minimum time since deletion, in milliseconds of log time.
     #[n(0)]
     pub kept_ms: u64,
-    /// It ends once bodies of so many bytes are gone; `None` for any number.
+    /// Stops after freeing this many body bytes; `None` for no limit.
     #[n(1)]
     pub enough_bytes: Option<u64>,
 }

@@ -1,6 +1,6 @@
-//! EnqueueOutbound: takes a message for all its recipients at other sites, in one entry (DESIGN D28).
+//! EnqueueOutbound: queues a message for all its recipients at other sites, in one entry (DESIGN D28).
 //!
-//! A recipient for whom the same message is taken already is passed over, until its client is known to have heard of that
+//! A recipient for whom the same message was already accepted is skipped, until the client is known to have received that reply
 //! (DESIGN M14).
 
 use std::collections::HashMap;
@@ -25,7 +25,7 @@ use crate::state::{
     Allowance, BodySource, OutboundWork, adopt, due_row, give_up_upload, spend, store_sender, undeliverable_of,
 };
 
-/// See the module.
+/// Adds a message to the outbound queue.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EnqueueOutbound {
     /// The message without its prefix.
@@ -46,16 +46,16 @@ pub struct EnqueueOutbound {
     /// What all recipients have in common.
     #[n(5)]
     pub envelope: OutboundEnvelope,
-    /// Each with what the same message sent again looks like.
+    /// Each with its key for duplicate detection.
     #[n(6)]
     pub recipients: Vec<(OutgoingTo, DeliveryKey)>,
-    /// What it costs its originator, if anything.
+    /// The charge against the originator's rate limit, if any.
     #[n(7)]
     pub allowance: Option<Allowance>,
     /// From level 11 on: the sender behind the reverse path, if that is a short SRS address.
     #[n(8)]
     pub stored_sender: Option<StoredSender>,
-    /// From level 11 on: it is the bounce for these recipients, for whom a message would be lost if it fails too.
+    /// From level 11 on: the message is the bounce for these recipients. Their message would be lost if the bounce fails too.
     #[n(9)]
     pub bounces: Option<SomeRecipients>,
 }
@@ -77,16 +77,16 @@ pub struct OutgoingTo {
     pub forwarded: Option<Forwarded>,
 }
 
-/// What the queue has made of a message.
+/// The result of queueing a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Enqueued {
-    /// It leaves as soon as can be.
+    /// It will be sent as soon as possible.
     #[n(0)]
     Leaves,
     /// It waits for an administrator.
     #[n(1)]
     Held(#[n(0)] Hold),
-    /// Earlier transactions have brought it for all these recipients. This is one of them.
+    /// Earlier transactions queued it for all these recipients. Holds one of those transactions.
     #[n(2)]
     Repeated(#[n(0)] DeliveryId),
 }
@@ -182,7 +182,7 @@ impl EnqueueOutbound {
         Ok(())
     }
 
-    /// Remembers one recipient. Returns the transaction that has brought the message for it before, if one has.
+    /// Records a recipient for duplicate detection. Returns the earlier transaction that queued the message for it, if any.
     fn take(&self, work: &mut Work<'_, '_>, key: DeliveryKey) -> Result<Option<DeliveryId>, Failure> {
         if let Some(row) = work.row::<TakenRow>("taken row", &key::taken(key))? {
             return Ok(Some(row.delivery));

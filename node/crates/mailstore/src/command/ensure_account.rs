@@ -1,5 +1,5 @@
-//! EnsureAccount: makes an account with its first mailboxes, or finds that it is there. Applied twice it changes nothing. One that
-//! is erased is not made again.
+//! EnsureAccount: creates an account with its initial mailboxes, unless it exists. Idempotent. An erased account is never created
+//! again.
 
 use mail_model::{AccountId, MailboxName, SpecialUse};
 use minicbor::{Decode, Encode};
@@ -11,13 +11,13 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{AccountWork, INBOX, TOP};
 
-/// See the module. Answers whether the account is new.
+/// Creates an account if it is missing. Replies whether it is new.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EnsureAccount {
     /// Its id, given by the directory.
     #[n(0)]
     pub account: AccountId,
-    /// The quota of a new account, in bytes; `None` for any number.
+    /// The quota of a new account, in bytes; `None` for no limit.
     #[n(1)]
     pub quota_bytes: Option<u64>,
 }
@@ -34,7 +34,7 @@ impl GroupCommand for EnsureAccount {
         }
         let row = AccountRow {
             quota_bytes: self.quota_bytes,
-            // The address may have had another account: what mail programs remember of that must not fit this one.
+            // The address may have belonged to another account. Mail clients must not reuse what they cached for it.
             uid_validity: u32::try_from(work.now_ms() / 1_000).unwrap_or_default(),
             created_ms: work.now_ms(),
             ..AccountRow::default()
@@ -42,7 +42,7 @@ impl GroupCommand for EnsureAccount {
         let mut account = AccountWork::with_row(work, self.account, row);
         let inbox = account.create(TOP, MailboxName::inbox().as_str(), None)?;
         assert_eq!(inbox, INBOX, "the first id of an account");
-        // Some mail programs show only what is subscribed.
+        // Some mail clients show only subscribed mailboxes.
         account.subscribe(MailboxName::inbox().as_str());
         for special in SpecialUse::ALL {
             let name = special.mailbox();

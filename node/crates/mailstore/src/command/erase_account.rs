@@ -1,7 +1,7 @@
-//! EraseAccount: an account that cannot come back goes with all its mail, a bounded number of rows each time. Sent again until
-//! nothing is left; whoever repeats it, goes on where the last one stopped.
+//! EraseAccount: permanently removes an account and all its mail, a bounded number of rows per entry. The caller repeats it until
+//! nothing is left. Each entry resumes where the last one stopped, whichever node sent it.
 //!
-//! The account's own row is the first to go, so nobody finds the account any more while the others are still there.
+//! The account row is removed first, so lookups fail while the other rows still exist.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -13,13 +13,13 @@ use crate::record::ErasedRow;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::erase_some;
 
-/// See the module. Answers whether nothing is left.
+/// Erases one batch of an account's rows. Replies whether the erasure is complete.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EraseAccount {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Rows that go at once, at most [`ERASED_ROWS`].
+    /// The batch size in rows, at most [`ERASED_ROWS`].
     #[n(1)]
     pub rows: u32,
 }

@@ -9,13 +9,13 @@ use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, Fate, hot_rows};
 use crate::uid_set::UidSet;
 
-/// See the module.
+/// Expunges messages that have `\Deleted`.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Expunge {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
     /// Which messages, at most [`MESSAGES_PER_COMMAND`]; of these only those that have `\Deleted` when it is applied.
@@ -29,7 +29,7 @@ pub struct Expunged {
     /// The messages.
     #[n(0)]
     pub uids: UidSet,
-    /// The change that did it.
+    /// The modseq of the expunge.
     #[n(1)]
     pub modseq: ModSeq,
 }

@@ -1,8 +1,8 @@
-//! GoOn: the group has lost most of its replicas for good, and goes on from one that may lack what was acknowledged last. The first
-//! command that it applies then, before any message comes.
+//! GoOn: forced recovery after permanent loss of quorum. The group continues from one replica, which may lack the last
+//! acknowledged entries. This is the first command that it then applies, before any message arrives.
 //!
-//! Clients may remember UIDs, changes and mailboxes that are lost now. So that none of these numbers gets another meaning (DESIGN
-//! P2, M4), all counters go on far above; and whoever asks what has changed is told of what is not there any more.
+//! Clients may have cached UIDs, modseqs and mailboxes that are now lost. All counters jump far ahead, so that none of these
+//! numbers is reused (DESIGN P2, M4). A client that asks for changes learns which messages no longer exist.
 
 use mail_model::{AccountId, MailboxId, ModSeq};
 use minicbor::{Decode, Encode};
@@ -13,7 +13,7 @@ use crate::limits::NUMBERS_SKIPPED;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::AccountWork;
 
-/// See the module.
+/// Advances the counters of every account after a forced recovery.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GoOn;
 
@@ -25,14 +25,14 @@ impl GroupCommand for GoOn {
     }
 }
 
-/// When UIDNEXT shows that UIDs are left out.
+/// When the skipped UIDs become visible in UIDNEXT.
 #[derive(Clone, Copy)]
 pub(super) enum Skip {
     Now,
     WithNextMessage,
 }
 
-/// Leaves out so many numbers of each kind in every account.
+/// Advances every counter of every account by `count`.
 pub(super) fn skip_numbers(work: &mut Work<'_, '_>, count: u32, when: Skip) -> Result<(), Failure> {
     let accounts = work.rows(&key::accounts(), usize::MAX)?;
     let mut accounts = accounts.iter().filter_map(|(key, _)| key::account_of(key));
@@ -49,7 +49,7 @@ fn skip_in(work: &mut Work<'_, '_>, account: AccountId, count: u32, when: Skip) 
     for mailbox in mailboxes.iter().filter_map(|(key, _)| key::mailbox_of(key)) {
         let modseq = account.modseq;
         let row = account.touch_messages(mailbox)?;
-        // Past the last one there is, it takes no more, as ever.
+        // Beyond the highest UID the mailbox accepts no more messages, as usual.
         let next = (row.next_uid() + skipped).min(u64::from(u32::MAX) + 1);
         match when {
             Skip::Now => (row.uid_next, row.uid_floor) = (next, None),

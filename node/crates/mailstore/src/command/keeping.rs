@@ -1,5 +1,5 @@
-//! Keeping: EXPUNGE, QUIT or DELETE, where undelete keeps what goes (DESIGN M15). The front node knows the policy, and chooses
-//! between this and the plain command.
+//! Keeping: EXPUNGE, QUIT or DELETE that retains the deleted mail for undelete (DESIGN M15). The front node knows the policy, and
+//! chooses between this and the plain command.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -8,7 +8,7 @@ use crate::command::{AnyCommand, DeleteMailbox, Expunge, GroupCommand, Pop3Quit}
 use crate::rows::{Failure, Work};
 use crate::state::Fate;
 
-/// See the module. It answers as the plain command does.
+/// Wraps a deleting command so that it retains the mail. The reply is that of the plain command.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Keeping<C>(#[n(0)] pub C);
 

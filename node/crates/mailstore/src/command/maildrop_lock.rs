@@ -1,5 +1,5 @@
-//! The maildrop lock (RFC 1939, section 8; DESIGN M9): a lease on log time that its session renews, so that it is free
-//! again within 15 s of its node's death.
+//! The maildrop lock (RFC 1939, section 8; DESIGN M9): a lease in log time that its session renews. It expires within 15 s after
+//! the session's node fails.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -13,16 +13,16 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::account_row;
 
-/// Takes or renews the lock. Answers until when it holds, in milliseconds of log time.
+/// Acquires or renews the lock. Replies with its expiry, in milliseconds of log time.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct LockMaildrop {
-    /// Whose maildrop.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The session.
     #[n(1)]
     pub holder: LockId,
-    /// It believes that it holds the lock. A lock that was lost is not taken again behind the session's back.
+    /// The session expects to hold the lock already. A lost lock is never silently reacquired.
     #[n(2)]
     pub renew: bool,
 }
@@ -48,10 +48,10 @@ impl GroupCommand for LockMaildrop {
     }
 }
 
-/// Gives the lock back if it is still held.
+/// Releases the lock if the session still holds it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct UnlockMaildrop {
-    /// Whose maildrop.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The session.

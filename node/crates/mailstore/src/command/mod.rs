@@ -1,9 +1,9 @@
-//! The commands of a mail group: one file each. What stands in the log is a version byte and [`AnyCommand`].
+//! The commands of a mail group, one per file. A log entry holds a version byte and an [`AnyCommand`].
 //!
 //! Invariants
-//! - Numbers of commands and fields are given once and never reused.
-//! - `apply` depends on the state and the command alone. It answers the impossible with a [`Rejection`] and then leaves
-//!   nothing behind; it never parses a message (DESIGN M2) and never panics on what a command says.
+//! - Command and field numbers are never reused.
+//! - `apply` depends only on the state and the command. It answers an invalid command with a [`Rejection`] and changes nothing.
+//!   It never parses a message (DESIGN M2) and never panics on the content of a command.
 
 mod advance_recent;
 mod append;
@@ -90,7 +90,7 @@ use crate::rows::{Failure, Work};
 /// The answer to a command or a query.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) enum Answer<T> {
-    /// What was asked for.
+    /// The result.
     #[n(0)]
     Done(#[n(0)] T),
     /// Nothing was done.
@@ -100,13 +100,13 @@ pub(crate) enum Answer<T> {
 
 /// One kind of command.
 pub(crate) trait GroupCommand: Into<AnyCommand> {
-    /// What it answers.
+    /// The reply type.
     type Reply: Encode<()> + for<'b> Decode<'b, ()>;
 
     /// Changes the state.
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Self::Reply, Failure>;
 
-    /// The lowest level at which a group takes it: that of the command, or of the newest field that it uses.
+    /// The minimum group level: that of the command, or of the newest field that it uses.
     fn level(&self) -> Level {
         Level::FIRST
     }
@@ -128,7 +128,7 @@ macro_rules! commands {
         })*
 
         impl AnyCommand {
-            /// The lowest level at which a group takes it.
+            /// The minimum group level for this command.
             pub(crate) fn level(&self) -> Level {
                 match self {
                     _ if self.stores_wildcards() => Level::WILDCARD_NAMES,
@@ -136,7 +136,7 @@ macro_rules! commands {
                 }
             }
 
-            /// Applies it and returns the sealed answer.
+            /// Applies the command and returns the encoded answer.
             pub(crate) fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<u8>, Failure> {
                 match self {
                     $(Self::$name(command) => command.apply(work).map(|reply| codec::seal(&Answer::Done(reply))),)*
@@ -160,8 +160,8 @@ impl AnyCommand {
         name.has_wildcards()
     }
 
-    /// Whether it adds messages, bodies or mailboxes: what a group without room does not take (DESIGN D12). Flags and moves
-    /// are taken, since they are how most programs delete.
+    /// Whether it adds messages, bodies or mailboxes. A group without free space rejects such commands (DESIGN D12). It accepts
+    /// flag changes and moves, because most mail clients delete that way.
     pub(crate) fn grows(&self) -> bool {
         match self {
             Self::Deliver(_)
@@ -174,7 +174,7 @@ impl AnyCommand {
             | Self::RestoreMailbox(_)
             | Self::RestoreMessages(_)
             | Self::Enqueue(_) => true,
-            // A notice takes the place of the message that it is about.
+            // A DSN replaces the message that it reports on.
             Self::EnqueueOutbound(command) => command.envelope.originator != Originator::Cluster,
             Self::CopyStep(step) => !step.only_to_delete,
             Self::SetMetadata(command) => command.entries.values().any(Option::is_some),
@@ -190,7 +190,7 @@ impl AnyCommand {
             | Self::ExpungeKeeping(_)
             | Self::Pop3QuitKeeping(_)
             | Self::DeleteMailboxKeeping(_)
-            // It adds no body, and it may be the last chance: full shelves drop deleted mail.
+            // It adds no body, and cannot wait: full shelves purge deleted mail.
             | Self::Undelete(_)
             | Self::ForgetDeleted(_)
             | Self::DropDeleted(_)

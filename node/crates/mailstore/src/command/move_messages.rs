@@ -11,19 +11,19 @@ use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, hot_rows};
 use crate::uid_set::UidSet;
 
-/// See the module.
+/// Moves messages atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct MoveMessages {
-    /// Whose mailboxes.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Where from.
+    /// The source mailbox.
     #[n(1)]
     pub from: MailboxId,
-    /// Which messages, at most [`MESSAGES_PER_COMMAND`]. Those that are gone by now are passed over.
+    /// The messages, at most [`MESSAGES_PER_COMMAND`]. Those that no longer exist are skipped.
     #[n(2)]
     pub uids: UidSet,
-    /// Where to.
+    /// The target mailbox.
     #[n(3)]
     pub to: MailboxId,
 }

@@ -1,5 +1,5 @@
-//! Pop3Quit: the update state of POP3 (RFC 1939, section 6) as one command (DESIGN M9). It names UIDVALIDITY and UIDs, so
-//! that it hits the messages that the session showed, whether or not the lock still held.
+//! Pop3Quit: the UPDATE state of POP3 (RFC 1939, section 6) as one command (DESIGN M9). It carries UIDVALIDITY and UIDs, so it
+//! deletes the messages that the session listed even if the lock was lost.
 
 use mail_model::{AccountId, MailboxId, UidValidity};
 use minicbor::{Decode, Encode};
@@ -12,10 +12,11 @@ use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, Fate, hot_rows};
 use crate::uid_set::UidSet;
 
-/// See the module. Answers how many messages went; one that another session expunged before is not counted and no error.
+/// Deletes the marked messages and replies with their count. A message that another session has expunged is not counted and is no
+/// error.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Pop3Quit {
-    /// Whose maildrop.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// Its mailbox.
@@ -24,10 +25,10 @@ pub struct Pop3Quit {
     /// The UIDVALIDITY under which the session listed them.
     #[n(2)]
     pub uid_validity: UidValidity,
-    /// What DELE marked, at most [`MESSAGES_PER_COPY`].
+    /// The messages marked by DELE, at most [`MESSAGES_PER_COPY`].
     #[n(3)]
     pub uids: UidSet,
-    /// The session's lock, given back if it is still held.
+    /// The session's lock, released if it is still held.
     #[n(4)]
     pub holder: LockId,
 }

@@ -16,7 +16,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{BodySource, StoredBody, adopt, reference, release};
 
-/// Takes a message for recipients whose groups are out of reach, or who have no room.
+/// Queues a message for recipients whose groups are unreachable, or who are over quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Enqueue {
     /// The message without its prefixes.
@@ -34,7 +34,7 @@ pub struct Enqueue {
     /// The Message-ID without brackets.
     #[n(4)]
     pub message_id: Option<String>,
-    /// Who is to get it.
+    /// The recipients.
     #[n(5)]
     pub recipients: Vec<EnqueueFor>,
     /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
@@ -54,17 +54,17 @@ pub struct EnqueueFor {
     /// Trace headers of this delivery.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub prefix: Vec<u8>,
-    /// What the same message sent again looks like.
+    /// The key for duplicate detection.
     #[n(3)]
     pub key: DeliveryKey,
     /// The forward path without brackets, as the client gave it.
     #[n(4)]
     pub recipient: String,
-    /// The account has no room: it gets the message once it has.
+    /// The account is over quota. It gets the message once it has free quota.
     #[n(5)]
     #[cbor(default)]
     pub heeds_quota: bool,
-    /// The notices that the sender has asked for.
+    /// The DSNs that the sender requested.
     #[n(6)]
     pub asked: Option<AskedNotices>,
     /// From level 8: it goes to Junk.
@@ -73,7 +73,7 @@ pub struct EnqueueFor {
 }
 
 impl GroupCommand for Enqueue {
-    /// The body, if anybody was not queued yet: further commands may refer to it.
+    /// The stored body, if any recipient was newly queued. Further commands may refer to it.
     type Reply = Option<LogIndex>;
 
     fn level(&self) -> Level {
@@ -153,7 +153,7 @@ impl Enqueue {
 /// One queued delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub struct QueueName {
-    /// What the same message sent again looks like.
+    /// The key for duplicate detection.
     #[n(0)]
     pub key: DeliveryKey,
     /// The transaction.
@@ -161,21 +161,21 @@ pub struct QueueName {
     pub delivery: DeliveryId,
 }
 
-/// Puts deliveries off that could not be made.
+/// Defers failed deliveries.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RetryQueued {
-    /// At most [`QUEUED_PER_COMMAND`]. What is gone, or was put off by somebody else, is passed over.
+    /// At most [`QUEUED_PER_COMMAND`]. Rows that are gone or already deferred by another node are skipped.
     #[n(0)]
     pub retries: Vec<Retry>,
 }
 
-/// One delivery that could not be made.
+/// One failed delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Retry {
-    /// Which one.
+    /// The queued delivery.
     #[n(0)]
     pub name: QueueName,
-    /// Attempts that it had before this one.
+    /// The number of attempts before this one.
     #[n(1)]
     pub attempts: u32,
     /// The group that holds its account now.
@@ -207,16 +207,16 @@ impl GroupCommand for RetryQueued {
     }
 }
 
-/// How long a delivery waits after this many attempts, in milliseconds.
+/// The retry delay after this many attempts, in milliseconds.
 fn pause_ms(attempts: u32) -> u64 {
     let doubled = QUEUE_RETRY_MS_MIN.checked_mul(1_u64.checked_shl(attempts).unwrap_or(u64::MAX));
     doubled.unwrap_or(u64::MAX).min(QUEUE_RETRY_MS_MAX)
 }
 
-/// Takes deliveries out of the queue: they are made, or their senders are told that they cannot be.
+/// Removes deliveries from the queue after they were delivered or bounced.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CompleteQueued {
-    /// At most [`QUEUED_PER_COMMAND`]. What is gone already is passed over.
+    /// At most [`QUEUED_PER_COMMAND`]. Rows that are already gone are skipped.
     #[n(0)]
     pub done: Vec<QueueName>,
 }

@@ -1,7 +1,7 @@
-//! RenameMailbox: RENAME (RFC 3501, section 6.3.5; DESIGN M5, M6). A mailbox keeps its id, UIDVALIDITY and UIDs, and what
-//! lies below it comes along, by one row. RENAME of INBOX moves its messages to a new mailbox. From level 3 on subscriptions
-//! follow. From level 9 on the new mailbox gets copies of the metadata of INBOX (RFC 5464, section 4.1). A restored
-//! mailbox becomes an ordinary one.
+//! RenameMailbox: RENAME (RFC 3501, section 6.3.5; DESIGN M5, M6). A mailbox keeps its id, UIDVALIDITY and UIDs. Changing one row
+//! renames its children too. RENAME of INBOX moves its messages to a new mailbox. From level 3 on subscriptions are renamed too.
+//! From level 9 on the new mailbox gets copies of the metadata of INBOX (RFC 5464, section 4.1). A restored mailbox becomes an
+//! ordinary one.
 
 use mail_model::{AccountId, Level, MailboxName};
 use minicbor::{Decode, Encode};
@@ -17,16 +17,16 @@ use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{AccountWork, INBOX, all_mailboxes, child, find, full_names, hot_rows, recount_restored};
 use crate::uid_set::UidSet;
 
-/// See the module.
+/// Renames a mailbox and its descendants.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RenameMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// Its name.
     #[n(1)]
     pub from: MailboxName,
-    /// The name that it gets.
+    /// The new name.
     #[n(2)]
     pub to: MailboxName,
 }
@@ -73,7 +73,7 @@ impl GroupCommand for RenameMailbox {
 }
 
 impl RenameMailbox {
-    /// What lies below gets a name too, and that one must be legal.
+    /// Checks that the new names of all descendants are valid.
     fn check_names_below(&self, work: &Work<'_, '_>) -> Result<(), Failure> {
         for name in full_names(&all_mailboxes(work, self.account)?).values() {
             let below = name
@@ -93,7 +93,7 @@ impl RenameMailbox {
         let mut account = AccountWork::begin(work, self.account)?;
         let parent = make_parents(&mut account, &self.to)?;
         let to = match child(account.work, self.account, parent, self.to.leaf())? {
-            // The parents made just now do not include the name itself.
+            // The parents that were just created do not include the name itself.
             Some(_) => return Err(Rejection::MailboxExists.into()),
             None => account.create(parent, self.to.leaf(), None)?,
         };
@@ -111,13 +111,13 @@ impl RenameMailbox {
         Ok(())
     }
 
-    /// Without this, programs that show only subscribed mailboxes would lose the renamed ones.
+    /// Renames the subscriptions. Otherwise mail clients that show only subscribed mailboxes would hide the renamed ones.
     fn move_subscriptions(&self, account: &mut AccountWork<'_, '_, '_>) -> Result<(), Failure> {
         let prefix = key::subscription(self.account, self.from.as_str());
         for (key, _) in account.work.rows(&KeyRange::prefix(&prefix), SUBSCRIPTIONS_MAX)? {
             let rest = std::str::from_utf8(&key[prefix.len()..]).map_err(|_| missing("name of a subscription"))?;
             let is_renamed = rest.is_empty() || rest.starts_with(mail_model::SEPARATOR);
-            // A subscribed name without a mailbox may become too long. It stays then.
+            // A subscribed name without a mailbox may become too long. It is then left unchanged.
             if is_renamed && let Ok(new) = MailboxName::new(&format!("{}{rest}", self.to)) {
                 account.unsubscribe(&format!("{}{rest}", self.from));
                 if !account.is_subscribed(new.as_str())? {

@@ -1,7 +1,7 @@
-//! Reopen: the first command of a group that a new cluster has got from a backup. `docs/developer/backup.md` has the reasons.
+//! Reopen: the first command of a group that a new cluster has restored from a backup. See `docs/developer/backup.md`.
 //!
-//! The former cluster may have gone on after that state. So numbers skip, as with [`super::GoOn`], and mail for other sites waits
-//! for an administrator: it may have been sent.
+//! The former cluster may have kept running after the backup. So the counters jump ahead, as with [`super::GoOn`]. Outbound mail
+//! is held for an administrator, because it may already have been sent.
 
 use bytes::Bytes;
 use mail_model::{AccountId, Level};
@@ -14,13 +14,13 @@ use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::OutboundWork;
 use crate::{codec, key};
 
-/// See the module.
+/// Prepares a group for service after a restore from backup.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Reopen {
-    /// How many UIDs, changes, mailbox ids and UIDVALIDITYs are left out.
+    /// How many UIDs, modseqs, mailbox ids and UIDVALIDITYs to skip.
     #[n(0)]
     pub skipped: u32,
-    /// The accounts that the directory has in this group. Its backup may end later than the group's.
+    /// The accounts that the directory assigns to this group. The directory's backup may be newer than the group's.
     #[n(1)]
     pub accounts: Vec<EnsureAccount>,
 }
@@ -28,16 +28,16 @@ pub struct Reopen {
 /// Where the group and the directory differed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Reopened {
-    /// The group lacked these accounts, and has them now, without mail.
+    /// Accounts that the group lacked and has now created, without mail.
     #[n(0)]
     pub made: Vec<AccountId>,
-    /// The group has erased these for good.
+    /// Accounts that the group has permanently erased.
     #[n(1)]
     pub erased: Vec<AccountId>,
 }
 
 impl Reopen {
-    /// The command as a log holds it.
+    /// Encodes the command as a log payload.
     #[must_use]
     pub fn into_payload(self) -> Bytes {
         codec::seal(&AnyCommand::from(self)).into()
@@ -45,7 +45,7 @@ impl Reopen {
 }
 
 impl Reopened {
-    /// Reads the reply to [`Reopen`]; `None` if that was not done.
+    /// Decodes the reply to [`Reopen`]; `None` if the command did not succeed.
     #[must_use]
     pub fn from_reply(reply: &[u8]) -> Option<Self> {
         match codec::open("reply", reply).ok()? {
@@ -74,7 +74,7 @@ impl GroupCommand for Reopen {
         skip_numbers(work, self.skipped, Skip::WithNextMessage)?;
         for (name, bytes) in work.rows(&key::all_queued(), usize::MAX)? {
             let mut row: QueuedRow = codec::open("queued row", &bytes)?;
-            // The time in the backup is no time of attempts.
+            // Time spent in the backup does not count toward the queue lifetime.
             (row.is_restored, row.queued_ms) = (true, work.now_ms());
             work.put(name, &row);
         }
@@ -91,7 +91,7 @@ impl GroupCommand for Reopen {
 
 fn hold(row: &mut OutboundRow) {
     (row.claim, row.node) = (None, None);
-    // Spam that an allowance holds must not leave with the rest. But no other hold stops a notice.
+    // Keep a rate limit hold, so that spam is not released with the rest. But only `Hold::Restored` stops a pending DSN.
     if row.hold.is_none() || row.owes_notice() {
         row.hold = Some(Hold::Restored);
     }

@@ -1,7 +1,7 @@
-//! RestoreMailbox and RestoreMessages: an administrator brings mail back from a backup (DESIGN D31). Sweeps end
-//! [restored mailboxes](crate::state).
+//! RestoreMailbox and RestoreMessages: an administrator restores mail from a backup (DESIGN D31). Sweeps delete expired [restored
+//! mailboxes](crate::state).
 //!
-//! Invariant: each `RestoreMessages` names the one before it. So neither a repetition nor a second restore doubles a message.
+//! Invariant: each `RestoreMessages` names its predecessor, so neither a retry nor a second restore duplicates a message.
 
 use mail_model::{AccountId, EmailId, FlagSet, InternalDate, Level, MailboxId, MailboxName, ThreadId};
 use minicbor::{Decode, Encode};
@@ -20,50 +20,51 @@ use crate::state::{
     AccountWork, BodySource, Fate, NewInstance, TOP, adopt, all_mailboxes, check_counts, child, due_row, may_leave_rows,
 };
 
-/// Finds or makes the mailbox that a restore fills. Answers its id.
+/// Finds or creates the target mailbox of a restore. Replies with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RestoreMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Its name. Those above it are made too.
+    /// Its name. Missing parents are created too.
     #[n(1)]
     pub name: MailboxName,
-    /// Whether the names that this makes are subscribed.
+    /// Whether to subscribe the new mailboxes.
     #[n(2)]
     pub subscribes: bool,
-    /// The first level of the name is a restored mailbox.
+    /// If set, the top level of the name is marked as a restored mailbox.
     #[n(3)]
     pub beside: Option<Beside>,
 }
 
-/// What becomes of a restored top mailbox. A second restore of the same state can only prolong it and show it.
+/// Settings of a restored top-level mailbox. A second restore of the same snapshot can only extend its lifetime and make it
+/// visible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Beside {
-    /// The past state.
+    /// The restored snapshot.
     #[n(0)]
     pub of: Snapshot,
-    /// Milliseconds of log time for which it stays.
+    /// Its lifetime in milliseconds of log time.
     #[n(1)]
     pub kept_ms: u64,
-    /// Whether wildcards find it. It is subscribed then.
+    /// Whether wildcards match it. If so, it is also subscribed.
     #[n(2)]
     pub is_shown: bool,
 }
 
-/// Adds messages with the ids that they had. No quota refuses it: the front node asks the administrator before.
+/// Adds messages with their original ids. Ignores the quota: the front node asks the administrator first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RestoreMessages {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Where to.
+    /// The target mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// The last step of the account that the front node knows.
+    /// The account's last restore step, as known to the front node.
     #[n(2)]
     pub after: Option<RestoreStep>,
-    /// This one.
+    /// This step.
     #[n(3)]
     pub step: RestoreStep,
     /// At most [`MESSAGES_PER_APPEND`]. They get new UIDs in this order.
@@ -77,10 +78,10 @@ pub struct RestoredItem {
     /// Its body.
     #[n(0)]
     pub source: BodySource,
-    /// The trace headers before that.
+    /// The trace headers that precede the body.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub prefix: Vec<u8>,
-    /// Its flags. Keywords for which the mailbox has no room are left out.
+    /// Its flags. Keywords beyond the mailbox's limit are dropped.
     #[n(2)]
     pub flags: FlagSet,
     /// Its INTERNALDATE.
@@ -138,7 +139,7 @@ impl RestoreMailbox {
             }
         };
         let row = account.touch(top)?;
-        // So it goes with the last mailbox below it.
+        // With `no_select` it is removed together with its last child.
         (row.no_select, row.restored) = (true, Some(restored));
         account.row.restores.get_or_insert_default();
         account
@@ -202,8 +203,8 @@ impl GroupCommand for RestoreMessages {
     }
 }
 
-/// Deletes one mailbox below a top whose time is over, and leaves the others to the next sweep. No rejection may come of it: that
-/// would stop all sweeps of the group.
+/// Deletes one mailbox under an expired restored top-level mailbox, and leaves the others to the next sweep. Must never return a
+/// rejection, which would block all sweeps of the group.
 pub(super) fn expire(work: &mut Work<'_, '_>, account: AccountId, top: MailboxId) -> Result<(), Failure> {
     // An account that is being erased has no row.
     let Some(row) = work.row("account row", &key::account(account))? else {
@@ -214,7 +215,7 @@ pub(super) fn expire(work: &mut Work<'_, '_>, account: AccountId, top: MailboxId
     let Some(top_row) = all.get(&top).filter(|row| row.restored.is_some_and(is_over)) else {
         return Ok(());
     };
-    // The rows of deleted mailboxes are due earlier, or sort before this.
+    // The rows of deleted mailboxes are swept first: they are due earlier, or sort before this key.
     work.put_bytes(due(account, work.now_ms(), top), Vec::new());
     if !may_leave_rows(work, account)? {
         return Ok(());
@@ -235,7 +236,7 @@ fn unsubscribe_all(mut account: AccountWork<'_, '_, '_>, top: &str) -> Result<()
             account.unsubscribe(name);
         }
     }
-    // The deletion is the step of this entry.
+    // The deletion advances the modseq for this entry.
     account.finish_quietly();
     Ok(())
 }

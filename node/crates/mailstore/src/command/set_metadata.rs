@@ -14,13 +14,13 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{AccountWork, TOP, find, metadata_row};
 
-/// See the module.
+/// Sets or removes metadata entries atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetMetadata {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Of which mailbox; `None` for the server.
+    /// The mailbox; `None` for server entries.
     #[n(1)]
     pub mailbox: Option<MailboxName>,
     /// The new values; `None` removes an entry.
@@ -63,7 +63,7 @@ impl GroupCommand for SetMetadata {
 }
 
 impl SetMetadata {
-    /// Decoding has checked neither names nor sizes.
+    /// Validates names and sizes; decoding does not.
     fn check(&self) -> Result<(), Rejection> {
         let is_legal = |(name, value): (&EntryName, &Option<EntryValue>)| {
             EntryName::new(name.as_str().as_bytes()).is_ok_and(|checked| checked == *name)

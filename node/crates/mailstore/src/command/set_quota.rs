@@ -1,4 +1,4 @@
-//! SetQuota: how many bytes an account may hold. A quota below what is there takes nothing away.
+//! SetQuota: how many bytes an account may hold. A quota below the current usage deletes nothing.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -7,13 +7,13 @@ use crate::command::GroupCommand;
 use crate::rows::{Failure, Work};
 use crate::state::AccountWork;
 
-/// See the module.
+/// Sets an account's quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetQuota {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Bytes; `None` for any number.
+    /// Bytes; `None` for no limit.
     #[n(1)]
     pub quota_bytes: Option<u64>,
 }

@@ -1,8 +1,8 @@
-//! SettleOutbound: what came of claims. It ends them, and decides when the next attempt is due, when a recipient is given up, and
-//! which notices are owed (RFC 3461, section 5.2).
+//! SettleOutbound: records the results of claims and ends them. It schedules the next attempt, and decides when a recipient
+//! expires and which DSNs are owed (RFC 3461, section 5.2).
 //!
-//! Invariant: of a claim that is lost, only facts count: that the far side has taken the message, and that a notice was placed.
-//! So the command may be repeated.
+//! Invariant: for a lost claim only two results are recorded: that the remote server accepted the message, and that a DSN was
+//! queued or delivered. So the command is safe to retry.
 
 use mail_model::{DOMAIN_BYTES_MAX, Level, LogIndex, NodeId};
 use minicbor::{Decode, Encode};
@@ -17,15 +17,15 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::OutboundWork;
 
-/// See the module.
+/// Records delivery results for claimed outbound rows.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SettleOutbound {
-    /// At most [`OUTBOUND_ROWS_PER_COMMAND`]. Rows that are gone are passed over.
+    /// At most [`OUTBOUND_ROWS_PER_COMMAND`]. Rows that are gone are skipped.
     #[n(0)]
     pub settlements: Vec<Settlement>,
 }
 
-/// What came of one claim.
+/// The result of one claim.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Settlement {
     /// The row.
@@ -37,13 +37,13 @@ pub struct Settlement {
     /// The node that sends the row from now on; `None` leaves it to any sender.
     #[n(2)]
     pub node: Option<NodeId>,
-    /// The numbers of the notices that are placed.
+    /// The numbers of the DSNs that were queued or delivered.
     #[n(3)]
     pub told: Vec<u32>,
     /// How the attempt ended. Empty if none was made.
     #[n(4)]
     pub results: Vec<RecipientResult>,
-    /// If none was made: none is due for so many milliseconds.
+    /// If no attempt was made: the minimum delay until the next one, in milliseconds.
     #[n(5)]
     pub pause_ms: u32,
 }
@@ -51,31 +51,31 @@ pub struct Settlement {
 /// How an attempt ended for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RecipientResult {
-    /// Its place in the row.
+    /// Its index in the row.
     #[n(0)]
     pub recipient: u16,
-    /// Whether it is done with.
+    /// The outcome.
     #[n(1)]
     pub verdict: Verdict,
-    /// Why.
+    /// The reason for the outcome.
     #[n(2)]
     pub words: LastWords,
 }
 
-/// Whether a recipient is done with.
+/// The outcome of an attempt for one recipient.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Verdict {
-    /// The far side has taken the message.
+    /// The remote server accepted the message.
     #[n(0)]
     Sent {
-        /// Whether it speaks DSN, and so sends the notice of success itself.
+        /// Whether it supports DSN, and so sends the success notification itself.
         #[n(0)]
         far_side_notifies: bool,
     },
     /// Try again later.
     #[n(1)]
     Deferred,
-    /// Another attempt would end the same way.
+    /// Permanent failure.
     #[n(2)]
     Failed,
 }
@@ -129,7 +129,7 @@ impl Settlement {
     }
 }
 
-/// Moves recipients on. One new notice tells of all whose sender wants to know.
+/// Updates the recipients' progress. One new DSN covers all recipients for whom the sender requested one.
 fn record<'r>(row: &mut OutboundRow, results: impl Iterator<Item = &'r RecipientResult>, is_last: bool, now_ms: u64) {
     let (age_ms, notice) = (now_ms.saturating_sub(row.since_ms), row.notices);
     for result in results {
@@ -138,7 +138,7 @@ fn record<'r>(row: &mut OutboundRow, results: impl Iterator<Item = &'r Recipient
             continue;
         };
         let wanted = to.dsn.wanted();
-        // The row must stay until a node has kept the message, even if the sender wants no bounce.
+        // The row must stay until a node has saved the message as undeliverable, even if the sender wants no bounce.
         let owes_failure = wanted.failure || to.copy() == Some(LocalCopy::Missing);
         let (progress, is_told) = match result.verdict {
             Verdict::Sent { far_side_notifies } => (Progress::Sent, wanted.success && !far_side_notifies),
@@ -157,7 +157,7 @@ fn record<'r>(row: &mut OutboundRow, results: impl Iterator<Item = &'r Recipient
     }
 }
 
-/// How long a row waits, in milliseconds, if so many attempts came before the one that has just failed.
+/// The retry delay in milliseconds. `attempts` excludes the attempt that just failed.
 fn pause_ms(attempts: u32) -> u64 {
     let doubled = OUTBOUND_RETRY_MS_MIN.saturating_mul(2_u64.saturating_pow(attempts));
     doubled.min(OUTBOUND_RETRY_MS_MAX)

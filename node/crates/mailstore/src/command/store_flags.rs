@@ -15,27 +15,27 @@ use crate::uid_set::UidSet;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum StoreMode {
-    /// Set them, leave others alone.
+    /// Set them and leave the others unchanged.
     #[n(0)]
     Add,
-    /// Take them away, leave others alone.
+    /// Clear them and leave the others unchanged.
     #[n(1)]
     Remove,
-    /// Have these and no others.
+    /// Set them and clear all others.
     #[n(2)]
     Replace,
 }
 
-/// See the module.
+/// Changes the flags of messages atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StoreFlags {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// Which messages, at most [`MESSAGES_PER_COMMAND`]. Those that are gone by now are passed over.
+    /// The messages, at most [`MESSAGES_PER_COMMAND`]. Those that no longer exist are skipped.
     #[n(2)]
     pub uids: UidSet,
     /// See [`StoreMode`].
@@ -49,7 +49,7 @@ pub struct StoreFlags {
 /// What STORE changed.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Stored {
-    /// Messages that have other flags now.
+    /// Messages whose flags changed.
     #[n(0)]
     pub changed: UidSet,
     /// Their modseq.
@@ -67,7 +67,7 @@ impl GroupCommand for StoreFlags {
 }
 
 impl StoreFlags {
-    /// The named messages that are there.
+    /// Returns those of the requested messages that exist.
     pub(super) fn find(&self, work: &Work<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
         hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)
     }

@@ -1,6 +1,6 @@
 //! StoreUnchanged: STORE with UNCHANGEDSINCE (RFC 7162, section 3.1.3).
 //!
-//! Invariant: one entry compares and stores. So of all sessions that change a message on the same condition, one succeeds.
+//! Invariant: one entry compares and stores. If several sessions change a message on the same condition, only one succeeds.
 
 use mail_model::{Level, ModSeq};
 use minicbor::{Decode, Encode};
@@ -9,7 +9,7 @@ use crate::command::{GroupCommand, StoreFlags};
 use crate::rows::{Failure, Work};
 use crate::uid_set::UidSet;
 
-/// See the module.
+/// A conditional STORE.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StoreUnchanged {
     /// What to store.

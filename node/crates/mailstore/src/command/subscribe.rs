@@ -11,10 +11,10 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Work};
 use crate::state::AccountWork;
 
-/// See the module. Whoever subscribes twice, or to a name without a mailbox, is right to.
+/// Subscribes or unsubscribes a name. Subscribing twice, or to a name without a mailbox, is not an error.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetSubscription {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The name.

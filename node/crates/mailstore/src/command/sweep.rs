@@ -1,6 +1,6 @@
-//! Sweep: does what log time has made due: idle uploads, kept bodies, tombstones, open deliveries, allowances, stored senders, rows of deleted
-//! mailboxes, deleted mail beyond its bound, restored mailboxes. Proposed by the node that leads the group;
-//! a bounded number of rows each time.
+//! Sweep: cleans up what is due by log time: idle uploads, retained bodies, tombstones, open deliveries, rate limit counters,
+//! stored senders, rows of deleted mailboxes, deleted mail over its limit, and restored mailboxes. The group's leader proposes
+//! it. Each entry handles a bounded number of rows.
 
 use std::collections::BTreeMap;
 
@@ -20,14 +20,14 @@ use crate::state::{
     trim_deleted,
 };
 
-/// See the module.
+/// Runs one batch of cleanup.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Sweep;
 
 /// What a sweep did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Swept {
-    /// Things done.
+    /// The number of items handled.
     #[n(0)]
     pub done: u32,
     /// More may be due by now.
@@ -48,7 +48,7 @@ impl GroupCommand for Sweep {
             let what: Due = codec::open("due row", key::due_of(&key))?;
             done += 1;
             if let Due::DeletedMailbox(account, mailbox) = what {
-                // One mailbox has up to a thousand rows for this entry, which is enough.
+                // One mailbox removes up to a thousand rows, which is enough for one entry.
                 if !sweep_mailbox(work, account, mailbox, key, &value)? || is_bounded {
                     more = true;
                     break;
@@ -91,7 +91,7 @@ impl GroupCommand for Sweep {
     }
 }
 
-/// Removes up to two old tombstones for each that became bare, so an account also comes down to a lowered bound.
+/// Removes up to two old tombstones for each one that lost its body, so that an account also converges to a lowered limit.
 fn trim_tombstones(work: &mut Work<'_, '_>, made_bare: BTreeMap<AccountId, usize>) -> Result<(), Failure> {
     for (account, count) in made_bare {
         // An account that is being erased has no row.
@@ -104,7 +104,7 @@ fn trim_tombstones(work: &mut Work<'_, '_>, made_bare: BTreeMap<AccountId, usize
     Ok(())
 }
 
-/// Gives up an upload that is idle, or notes when to look again.
+/// Aborts an idle upload, or schedules the next check.
 fn sweep_upload(work: &mut Work<'_, '_>, upload: UploadId) -> Result<(), Failure> {
     let key = key::upload(upload);
     let Some(mut row) = work.row::<UploadRow>("upload row", &key)? else {

@@ -1,7 +1,7 @@
-//! Undelete and ForgetDeleted: an administrator brings kept mail back, or drops it (DESIGN M15).
+//! Undelete and ForgetDeleted: an administrator recovers or purges mail that is retained for undelete (DESIGN M15).
 //!
-//! Invariant: a message leaves what is kept in the entry that brings it back. Both commands pass over what is no longer kept, so
-//! a repetition changes nothing.
+//! Invariant: the entry that recovers a message also removes it from the retained mail. Both commands skip messages that are no
+//! longer retained, so they are idempotent.
 
 use std::collections::BTreeMap;
 
@@ -16,27 +16,27 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Work};
 use crate::state::{AccountWork, Deletion, account_row, check_counts, release};
 
-/// See the module. Answers what came back. No quota refuses it: the front node asks the administrator before.
+/// Recovers deleted messages and replies with their amount. Ignores the quota: the front node asks the administrator first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Undelete {
-    /// Whose mail.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// At most [`MESSAGES_PER_COMMAND`]. They get new UIDs in this order.
     #[n(1)]
     pub names: Vec<DeletedName>,
-    /// Where to. A mailbox that is not there is made and subscribed, with those above it.
+    /// The target mailbox. If it is missing, it is created and subscribed, with its parents.
     #[n(2)]
     pub to: MailboxName,
 }
 
-/// See the module. Answers what went.
+/// Purges deleted messages and replies with their amount.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ForgetDeleted {
-    /// Whose mail.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// At most [`MESSAGES_PER_COMMAND`]. A deleted mailbox goes only if it has no message left.
+    /// At most [`MESSAGES_PER_COMMAND`]. A deleted mailbox is purged only if it has no message left.
     #[n(1)]
     pub names: Vec<DeletedName>,
 }
@@ -99,7 +99,7 @@ impl GroupCommand for ForgetDeleted {
     }
 }
 
-/// The deletions that a command names, as far as they are kept.
+/// Opens those of the named deletions that are still retained.
 fn open(work: &Work<'_, '_>, account: AccountId, names: &[DeletedName]) -> Result<BTreeMap<ModSeq, Deletion>, Failure> {
     if names.len() > MESSAGES_PER_COMMAND {
         return Err(Rejection::Limit(LimitKind::Messages).into());

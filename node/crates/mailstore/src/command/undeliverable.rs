@@ -1,5 +1,5 @@
-//! KeepUndeliverable and RemoveUndeliverable: forwarded mail that nobody has received outlives its outbound row, until an
-//! administrator or the policy removes it. Both may be repeated.
+//! KeepUndeliverable and RemoveUndeliverable: forwarded mail that no recipient received is retained after its outbound row is
+//! gone, until an administrator or the policy removes it. Both commands are safe to retry.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -20,7 +20,7 @@ pub struct SomeRecipients {
     /// The row or the message.
     #[n(0)]
     pub name: OutboundName,
-    /// Their places in the outbound row; at most [`OUTBOUND_ROW_RECIPIENTS_MAX`].
+    /// Their indexes in the outbound row; at most [`OUTBOUND_ROW_RECIPIENTS_MAX`].
     #[n(1)]
     pub places: Vec<u16>,
 }
@@ -31,12 +31,12 @@ impl SomeRecipients {
     }
 }
 
-/// Keeps the message for those of these recipients for whom it would be lost. Of a bounce it keeps the bounced message.
+/// Retains the message for those of these recipients who would otherwise lose it. For a bounce, retains the bounced message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct KeepUndeliverable(#[n(0)] pub SomeRecipients);
 
 impl GroupCommand for KeepUndeliverable {
-    /// Whether this entry has kept anything.
+    /// Whether this entry retained anything.
     type Reply = bool;
 
     fn level(&self) -> Level {
@@ -68,7 +68,7 @@ impl GroupCommand for KeepUndeliverable {
     }
 }
 
-/// Keeps the message that a bounce is about, if it is the last to have it. Only the first call for a bounce does.
+/// Retains the original message of a bounce, if the bounce holds its last copy. Only the first call for a bounce has an effect.
 pub(super) fn keep_bounced(work: &mut Work<'_, '_>, bounce: OutboundName) -> Result<bool, Failure> {
     let mut message = outbound_message(work, bounce)?;
     let Some(bounced) = message.bounced.take() else {
@@ -86,7 +86,7 @@ pub struct RemoveUndeliverable {
     /// At most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(0)]
     pub messages: Vec<SomeRecipients>,
-    /// Only mail goes that has been kept for so many milliseconds of log time, whatever the clock of the proposer says.
+    /// Minimum age of the mail to remove, in milliseconds of log time. Independent of the proposer's clock.
     #[n(1)]
     pub kept_ms: u64,
 }

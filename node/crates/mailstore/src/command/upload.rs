@@ -1,5 +1,5 @@
-//! Uploads (DESIGN D3): pieces of a message that still arrives, each an entry with its blob. A later command names the
-//! upload and makes it a message; until then nobody sees it, and after an idle hour it is swept.
+//! Uploads (DESIGN D3): the pieces of a message that is still arriving, each in its own entry with a blob. A later command turns
+//! the upload into a message. Until then it is invisible, and a sweep removes it after an idle hour.
 
 use minicbor::{Decode, Encode};
 
@@ -12,19 +12,19 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{due_row, give_up_upload};
 
-/// Adds the blob of this entry to an upload, which begins with any of its pieces: they may come out of order.
+/// Adds the blob of this entry to an upload. Pieces may arrive out of order, so any piece can start the upload.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct UploadPiece {
-    /// Which upload.
+    /// The upload.
     #[n(0)]
     pub upload: UploadId,
-    /// Its place, from 0.
+    /// The piece's index, from 0.
     #[n(1)]
     pub number: u32,
-    /// Plain bytes of the piece.
+    /// Uncompressed length of the piece in bytes.
     #[n(2)]
     pub plain_len: u32,
-    /// Its checksum at its place.
+    /// Its checksum, which depends on its position.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub value: [u8; 32],
 }
@@ -63,10 +63,10 @@ impl GroupCommand for UploadPiece {
     }
 }
 
-/// Gives an upload up and frees its pieces.
+/// Aborts an upload and frees its pieces.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AbortUpload {
-    /// Which upload.
+    /// The upload.
     #[n(0)]
     pub upload: UploadId,
 }

@@ -21,7 +21,7 @@ use crate::query::{
 };
 use crate::uid_set::UidSet;
 
-/// Handle to one account. Cheap to clone; clones on one node share what they have seen.
+/// Handle to one account. Cheap to clone; clones on one node share the newest token seen.
 #[derive(Clone)]
 pub struct Account {
     store: Mailstore,
@@ -65,7 +65,7 @@ impl Account {
         &self.shared.trackers
     }
 
-    /// Reads from now on cover `token`.
+    /// Makes later reads reflect at least `token`.
     pub(super) fn saw(&self, token: Token) {
         self.shared.saw(token);
     }
@@ -86,8 +86,8 @@ impl Account {
         Ok(reply)
     }
 
-    /// Makes the account in its group, with INBOX and the mailboxes of special use. Returns whether it is new; the quota
-    /// of one that exists stays.
+    /// Creates the account in its group, with INBOX and the special-use mailboxes. Returns whether it is new. The quota of an
+    /// existing account is unchanged.
     ///
     /// # Errors
     /// See [`StoreError`]; safe to repeat.
@@ -96,7 +96,7 @@ impl Account {
         self.run(EnsureAccount { account, quota_bytes }, None).await
     }
 
-    /// What it holds and may hold.
+    /// Returns its usage and quota.
     ///
     /// # Errors
     /// See [`StoreError`]; `NoSuchAccount` when its group does not know it.
@@ -123,7 +123,7 @@ impl Account {
         self.ask(freshness, ListMailboxes { account }).await
     }
 
-    /// What LIST says of one name, as far as this node has seen the account.
+    /// Returns the LIST data for one name, at least as fresh as this node's last access to the account.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -167,7 +167,7 @@ impl Account {
         self.run(CreateWithUses { create, uses }, None).await
     }
 
-    /// Chooses the mailbox of a special use; `None` lets the names decide. Needs [`Account::has_account_rules`].
+    /// Assigns a special use to a mailbox; `None` reverts to detection by name. Needs [`Account::has_account_rules`].
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -201,8 +201,8 @@ impl Account {
         .await
     }
 
-    /// STORE, and the `\Seen` of a FETCH. Entries of at most [`MESSAGES_PER_COMMAND`] messages; an error may leave the
-    /// first of them done, as RFC 3501 allows. `uids` ascend.
+    /// STORE, and the `\Seen` of a FETCH. Each entry covers at most [`MESSAGES_PER_COMMAND`] messages. After an error the earlier
+    /// entries may remain applied, as RFC 3501 allows. `uids` must be ascending.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -227,7 +227,7 @@ impl Account {
         Ok(stored)
     }
 
-    /// EXPUNGE of those of `uids` that have `\Deleted`. Returns what went. Chunks as in [`Account::store_flags`].
+    /// Expunges those of `uids` that have `\Deleted`, and returns them. Chunks as in [`Account::store_flags`].
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -241,7 +241,7 @@ impl Account {
         Ok(UidSet::of_ranges(gone))
     }
 
-    /// MOVE, in entries as [`Account::store_flags`]. On an error the messages of `Ok` entries before it are moved.
+    /// MOVE, in chunks as in [`Account::store_flags`]. After an error the earlier chunks remain moved.
     ///
     /// # Errors
     /// See [`StoreError`], with what was moved before.
@@ -273,9 +273,9 @@ impl Account {
         Ok(moved)
     }
 
-    /// Everything about some messages, in the order of `uids`. Those that are gone for good are left out; expunged ones
-    /// that are still kept are there (DESIGN M11). At most [`DETAILS_PER_QUERY`] are asked for; fewer may come, with
-    /// `true` when the rest has to be asked for again.
+    /// Returns the details of messages, in the order of `uids`. Permanently removed messages are omitted; expunged ones that are
+    /// still retained are included (DESIGN M11). Queries at most [`DETAILS_PER_QUERY`] and may return fewer. `true` means that
+    /// the caller must ask again for the rest.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -289,7 +289,7 @@ impl Account {
             .await
     }
 
-    /// The same without what only leads to octets, for half the price.
+    /// Like [`Account::details`], without the fields that are only needed to read the message's bytes. Costs half as much.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -340,10 +340,10 @@ impl Account {
         self.ask(Freshness::Seen, query).await
     }
 
-    /// The consistency check.
+    /// Runs the consistency check.
     ///
     /// # Errors
-    /// See [`StoreError`]; what is wrong with the account is in the report.
+    /// See [`StoreError`]. Inconsistencies are in the report and are not errors.
     pub async fn check(&self) -> Result<CheckReport, StoreError> {
         let account = self.id();
         self.store.check(self.group(), CheckAccount { account }).await

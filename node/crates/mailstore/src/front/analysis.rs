@@ -1,4 +1,4 @@
-//! What is read of a message while it arrives, so that `apply` never has to (DESIGN M2).
+//! Parses a message while it arrives, so that `apply` never has to (DESIGN M2).
 
 use mail_message::{PARSER_VERSION, Structure, StructureReader};
 
@@ -6,7 +6,7 @@ use crate::id::ThreadKey;
 use crate::limits::{STRUCTURE_BYTES_MAX, THREAD_KEYS_MAX};
 use crate::record::StructureRow;
 
-/// Reads a message that streams through.
+/// A streaming message parser.
 pub(super) struct Analysis {
     reader: StructureReader,
 }
@@ -38,20 +38,20 @@ impl Analysis {
         let keys = thread_keys(&structure);
         let mut bytes = mail_message::StructureRow::new(structure).encode();
         if bytes.len() > STRUCTURE_BYTES_MAX {
-            // A message of thousands of parts: read again when somebody asks.
+            // Too large to store (thousands of parts). It is parsed again on demand.
             bytes.clear();
         }
         let parser_version = PARSER_VERSION;
         (StructureRow { parser_version, bytes }, keys)
     }
 
-    /// The structure in the same form, however large it is, of a message that is read again.
+    /// Returns the encoded structure without a size limit, for a message that is parsed again.
     pub(super) fn into_row(self) -> Vec<u8> {
         mail_message::StructureRow::new(self.reader.finish()).encode()
     }
 }
 
-/// Message-ID first, then what is nearest in the thread: In-Reply-To, and References from the last to the first.
+/// Message-ID first, then the nearest ancestors: In-Reply-To, and References from last to first.
 fn thread_keys(structure: &Structure) -> Vec<ThreadKey> {
     let thread = &structure.thread;
     let ids = thread

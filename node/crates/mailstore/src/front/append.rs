@@ -1,11 +1,10 @@
-//! APPEND and MULTIAPPEND: messages that come one after the other become messages of a mailbox by one command.
+//! APPEND and MULTIAPPEND: collects messages one by one and adds them to a mailbox with one command.
 //!
 //! Invariants
-//! - All messages are there, or none (RFC 3502): one entry makes them messages. An entry has one blob, so the body of the
-//!   last message goes with it; those before are uploaded while the next ones come.
-//! - Of bodies that are on their way at most [`APPEND_BYTES_IN_FLIGHT`] are in memory, beside one body writer's.
-//! - What is said of all messages together fits into one entry: at most [`MESSAGES_PER_APPEND`] of them, and
-//!   [`APPEND_BYTES_MAX`].
+//! - Either all messages are appended or none (RFC 3502), because one entry adds them. An entry has one blob, which carries the
+//!   last message's body. Earlier bodies are uploaded while the next ones arrive.
+//! - Uploads in flight hold at most [`APPEND_BYTES_IN_FLIGHT`] of memory, in addition to one body writer.
+//! - The metadata of all messages fits into one entry: at most [`MESSAGES_PER_APPEND`] messages and [`APPEND_BYTES_MAX`].
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -35,23 +34,23 @@ pub struct NewMessage {
 }
 
 impl NewMessage {
-    /// Bytes of what the entry says of it, or more.
+    /// An upper bound on the size of its metadata in the entry.
     fn entry_bytes(&self) -> usize {
         let flags = self.flags.keywords.iter().map(|keyword| keyword.as_str().len() + 4);
         APPEND_ITEM_BYTES + self.body.structure().bytes.len() + flags.sum::<usize>()
     }
 }
 
-/// Messages on their way into one mailbox. Without [`Appending::finish`] none of them gets there; what was uploaded of
-/// them is freed by [`Appending::abort`], else swept in an hour.
+/// An APPEND in progress. No message is added before [`Appending::finish`]. [`Appending::abort`] frees the uploads; otherwise a
+/// sweep does after an hour.
 pub struct Appending {
     account: Account,
     mailbox: MailboxId,
     messages: Vec<NewMessage>,
-    /// Bytes of what the entry will say of them.
+    /// The size of their metadata in the entry.
     entry_bytes: usize,
     uploads: JoinSet<(usize, Result<(), StoreError>)>,
-    /// Bytes that those hold.
+    /// Bytes held by `uploads`.
     in_flight: usize,
 }
 
@@ -79,10 +78,11 @@ impl Account {
 }
 
 impl Appending {
-    /// Checks that `more` may come, before the client sends it. `quota` and `in_mailbox` are from before the first message.
+    /// Checks that `more` fits, before the client sends it. `quota` and `in_mailbox` are the values from before the first
+    /// message.
     ///
     /// # Errors
-    /// The limit that it would pass; else see [`StoreError`].
+    /// The limit that would be exceeded; otherwise see [`StoreError`].
     pub async fn check_room(&self, mut quota: Quota, in_mailbox: u32, more: Amount) -> Result<(), StoreError> {
         let (account, mailbox) = (self.account.id(), self.mailbox);
         let query = HasSentRoom { account, mailbox, more };
@@ -95,14 +95,14 @@ impl Appending {
         Ok(quota.check_append(in_mailbox, more)?)
     }
 
-    /// What takes the bytes of the next message.
+    /// Returns a writer for the next message's body.
     #[must_use]
     pub fn writer(&self) -> BodyWriter {
         self.account.store().body_writer([self.account.group()])
     }
 
-    /// A message after which others come. Waits while too much is on its way. Not cancel safe, and after an error only
-    /// [`Appending::abort`] helps.
+    /// Adds a message that is not the last. Waits while too much data is in flight. Not cancel safe. After an error, call only
+    /// [`Appending::abort`].
     ///
     /// # Errors
     /// `Limit(Messages)` when one command cannot carry so much; else why an upload failed.
@@ -154,15 +154,16 @@ impl Appending {
         Ok(())
     }
 
-    /// Makes them and a last one messages of the mailbox. If that is refused, what was uploaded is freed.
+    /// Adds the last message and appends all of them to the mailbox. On rejection, frees the uploads.
     ///
     /// # Errors
-    /// See [`StoreError`]; whatever it is, none was appended, but for an uncertain one.
+    /// See [`StoreError`]. No message was appended, unless the error is `Uncertain`.
     pub async fn finish(self, last: NewMessage) -> Result<Appended, StoreError> {
         self.finish_as(last, |command| command).await
     }
 
-    /// The same in a session that has this view. If it shows their mailbox, the messages become recent in it at once.
+    /// Like [`Appending::finish`], for a session with `view`. If the view shows the target mailbox, the messages become recent in
+    /// it at once.
     ///
     /// # Errors
     /// See [`Appending::finish`].
@@ -231,8 +232,7 @@ impl Appending {
         Ok((command, blob))
     }
 
-    /// Gives the messages up and frees what was uploaded, as long as the group can be reached; the rest is swept in an
-    /// hour.
+    /// Discards the messages and frees the uploads while the group is reachable. A sweep frees the rest after an hour.
     pub async fn abort(mut self) {
         self.uploads.shutdown().await;
         for message in self.messages {
@@ -254,7 +254,7 @@ mod tests {
     use crate::limits::{KEYWORDS_PER_MESSAGE, THREAD_KEYS_MAX, UIDL_BYTES_MAX};
     use crate::testing::{ANN, Cluster, DATE, ONE, flags, keyword, name, noise};
 
-    /// A message of which there is as much to say as can be, but for its structure.
+    /// A message with the largest possible metadata, apart from its structure.
     fn wordy(body: Body) -> NewMessage {
         let long = |at: usize| keyword(&format!("{at:0width$}", width = KEYWORD_BYTES_MAX));
         let mut all = flags(SystemFlags::SEEN | SystemFlags::DRAFT, &[]);
@@ -270,7 +270,7 @@ mod tests {
         }
     }
 
-    /// Refers to many others, and has parts to tell of.
+    /// A message with many references and MIME parts.
     fn referring(parts: usize) -> Vec<u8> {
         let references: String = (0..2 * THREAD_KEYS_MAX)
             .map(|at| format!(" <{at}@test.example>\r\n"))
@@ -299,7 +299,7 @@ mod tests {
         let (command, _) = appending.command().unwrap();
         let sealed = codec::seal(&AnyCommand::from(command)).len();
         assert!(sealed <= PAYLOAD_BYTES_MAX, "{sealed}");
-        // What is counted is not far from what is there.
+        // The estimate is close to the real size.
         assert!(sealed > PAYLOAD_BYTES_MAX / 2, "{sealed}");
     }
 

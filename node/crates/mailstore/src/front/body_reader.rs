@@ -1,7 +1,7 @@
-//! The bytes of a message on their way out: prefix, then body, any range of them, piece by piece (DESIGN D3).
+//! Streams any byte range of a message (prefix, then body), piece by piece (DESIGN D3).
 //!
 //! Invariants
-//! - No byte leaves that was not checked against the value that the group's metadata has of its piece (P3).
+//! - Every piece is verified against its checksum in the group's metadata before any of its bytes is returned (P3).
 //! - At most [`PIECES_READ_AHEAD`] pieces and the one being sent are in memory. [`Account::read_checked`] holds as many again
 //!   until it returns.
 
@@ -32,8 +32,8 @@ pub struct BodyReader {
 }
 
 impl Account {
-    /// Reads `range` of a message, prefix and body counted as one; what lies beyond the end is not there. For the whole
-    /// message give `0..u64::MAX`.
+    /// Reads `range` of a message, counting prefix and body together. The range is clamped to the message's end. Pass
+    /// `0..u64::MAX` for the whole message.
     #[must_use]
     pub fn read(&self, details: &Details, range: Range<u64>) -> BodyReader {
         let prefix = Bytes::copy_from_slice(&details.cold.prefix);
@@ -41,8 +41,8 @@ impl Account {
             .read_body(self.group(), prefix, &details.body, details.edits.clone(), range)
     }
 
-    /// As [`Account::read`], after every piece of `range` has been read once. A protocol that cannot take back a reply that it has
-    /// begun learns here that the message is unreadable. The first pieces stay in memory, and the others are read twice.
+    /// Like [`Account::read`], but first verifies every piece of `range`. A protocol that cannot abort a started reply thus
+    /// detects an unreadable message in advance. The first pieces stay in memory, and the others are read twice.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -61,8 +61,8 @@ impl Account {
         Ok(BodyReader { prefix, pieces, left })
     }
 
-    /// Whole bodies of one piece, as far as a replica of this node has them, in one read. `None` says nothing about a
-    /// message: read it alone.
+    /// Reads the single-piece bodies that a local replica has, in one batch. For a `None`, the caller must read that message
+    /// separately.
     pub async fn read_bodies(&self, messages: &[&Details]) -> Vec<Option<Bytes>> {
         let pieces = messages.iter().map(|details| match details.body.pieces.as_slice() {
             [piece] if details.edits.is_none() => Some(*piece),
@@ -77,28 +77,28 @@ impl Account {
         whole.collect()
     }
 
-    /// The structure of a message in the form of [`mail_message::StructureRow`]: as stored, or read again where it was too
-    /// large to keep.
+    /// Returns the structure of a message as an encoded [`mail_message::StructureRow`]. Parses the message again if the structure
+    /// was too large to store.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn structure<'s>(&self, summary: &'s Summary) -> Result<Cow<'s, [u8]>, StoreError> {
         match &summary.structure {
             Some(row) if !row.bytes.is_empty() => Ok(Cow::Borrowed(&row.bytes)),
-            // Boxed, so that the others need no room for what hardly any message needs.
+            // Boxed, so that this rare case does not enlarge the future.
             _ => Box::pin(self.read_structure(summary.hot.body, StructureReader::new()))
                 .await
                 .map(Cow::Owned),
         }
     }
 
-    /// The same, read again by `parser` in any case.
+    /// Like [`Account::structure`], but always parses the message again, with `parser`.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn read_structure(&self, body: LogIndex, parser: StructureReader) -> Result<Vec<u8>, StoreError> {
         let body = match self.ask(Freshness::Seen, GetBody { body }).await {
-            // It was there a moment ago: its message was expunged and its time is over.
+            // The body existed a moment ago: its message was expunged and its retention period has ended.
             Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),
             body => body?,
         };
@@ -166,12 +166,12 @@ impl Mailstore {
             index: piece.blob,
         };
         let read = self.client().read_blob(id, READ_WITHIN).await?;
-        let wrong = || StoreError::Broken(format!("blob {id} is not the piece that its message has"));
+        let wrong = || StoreError::Broken(format!("blob {id} does not match the piece in the message's metadata"));
         as_expected(piece, place, read).ok_or_else(wrong)
     }
 }
 
-/// The bytes of a piece that were found to be what its record says, if that is what the metadata says, too.
+/// Returns the bytes of a verified piece if its record also matches the metadata.
 pub(super) fn as_expected(piece: &Piece, place: PiecePlace, (found, plain): CheckedPiece) -> Option<Bytes> {
     let expected = PieceSummary {
         place,
@@ -181,7 +181,7 @@ pub(super) fn as_expected(piece: &Piece, place: PiecePlace, (found, plain): Chec
     (found == expected).then_some(plain)
 }
 
-/// The part of `bytes`, which stand at `start`, that lies in `range`; `None` when that is nothing.
+/// Returns the part of `bytes` that lies in `range`, or `None` if it is empty. `start` is the offset of `bytes`.
 fn slice(bytes: &Bytes, start: u64, range: &Range<u64>) -> Option<Bytes> {
     let at =
         |position: u64| usize::try_from(position.saturating_sub(start)).map_or(bytes.len(), |at| at.min(bytes.len()));
@@ -190,13 +190,13 @@ fn slice(bytes: &Bytes, start: u64, range: &Range<u64>) -> Option<Bytes> {
 }
 
 impl BodyReader {
-    /// How many bytes are still to come.
+    /// The number of bytes remaining.
     #[must_use]
     pub fn left(&self) -> u64 {
         self.left
     }
 
-    /// The first bytes, at most so many.
+    /// Reads up to `bytes_max` bytes from the start.
     ///
     /// # Errors
     /// See [`StoreError`].

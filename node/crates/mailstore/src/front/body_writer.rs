@@ -1,10 +1,11 @@
-//! A message that arrives: cut into pieces, read for its structure and proposed while it still comes (DESIGN D3).
+//! Writes an incoming message: splits it into pieces, parses its structure and proposes the pieces while it still arrives (DESIGN
+//! D3).
 //!
 //! Invariants
-//! - A body of one piece goes inline with the command that makes it a message; a longer one is uploaded to every group
-//!   concerned before.
-//! - At most [`PIECES_IN_FLIGHT`] pieces wait for their groups; then pushing waits.
-//! - A group that cannot take a piece fails for itself; the others go on.
+//! - A single-piece body travels inline with the command that stores the message. A longer one is first uploaded to every target
+//!   group.
+//! - At most [`PIECES_IN_FLIGHT`] pieces are in flight; beyond that, `push` waits.
+//! - If a group fails to accept a piece, only that group fails.
 
 use bytes::Bytes;
 use futures::FutureExt;
@@ -30,7 +31,7 @@ struct Target {
     failed: Option<StoreError>,
 }
 
-/// What a message holds before it is in a mailbox.
+/// The resources that a message uses before it is stored in a mailbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Footprint {
     /// Memory of this node.
@@ -39,7 +40,7 @@ pub struct Footprint {
     pub disk_bytes: u64,
 }
 
-/// Takes the bytes of one message.
+/// A streaming writer for one message.
 pub struct BodyWriter {
     store: Mailstore,
     upload: UploadId,
@@ -78,7 +79,7 @@ impl Mailstore {
 }
 
 impl BodyWriter {
-    /// Says, before the first byte, whether the sender has announced UTF-8 in headers. If so, the message gets a downgraded form.
+    /// Sets whether the sender announced UTF-8 headers. If so, the message gets a downgraded form. Call before the first byte.
     #[must_use]
     pub fn with_utf8(mut self, is_utf8: bool) -> Self {
         let keeps_mark = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
@@ -92,7 +93,7 @@ impl BodyWriter {
         self.size
     }
 
-    /// What the message holds now, if all the pieces that may be in flight are.
+    /// The current resource use, assuming the maximum number of pieces in flight.
     #[must_use]
     pub fn footprint(&self) -> Footprint {
         let pieces_bytes = self.size.min(((PIECES_IN_FLIGHT + 1) * PIECE_BYTES) as u64);
@@ -103,16 +104,17 @@ impl BodyWriter {
         }
     }
 
-    /// For a message that was changed on its way: a repetition is recognized by this BLAKE3 hash of what the client sent
-    /// (DESIGN M14).
+    /// Sets the BLAKE3 hash of what the client sent, for a message that was modified afterwards. Duplicate detection uses this
+    /// hash (DESIGN M14).
     pub fn set_sent_hash(&mut self, hash: [u8; 32]) {
         self.sent_hash = Some(hash);
     }
 
-    /// The next bytes. Waits while too much is on its way. Not cancel safe: afterwards only [`BodyWriter::abort`] helps.
+    /// Writes the next bytes. Waits while too much data is in flight. Not cancel safe: after cancellation, call only
+    /// [`BodyWriter::abort`].
     ///
     /// # Errors
-    /// `Limit(Size)` beyond [`MESSAGE_BYTES_MAX`]; the error of the last group when none is left.
+    /// `Limit(Size)` beyond [`MESSAGE_BYTES_MAX`]; the last group's error if all groups have failed.
     pub async fn push(&mut self, bytes: &[u8]) -> Result<(), StoreError> {
         self.size += bytes.len() as u64;
         if self.size > MESSAGE_BYTES_MAX {
@@ -132,7 +134,7 @@ impl BodyWriter {
     /// Ends the message. Every piece is durable in every group that did not fail when this returns.
     ///
     /// # Errors
-    /// The error of the last group when none is left.
+    /// The last group's error if all groups have failed.
     pub async fn finish(mut self) -> Result<Body, StoreError> {
         let last = std::mem::take(&mut self.cutter)
             .finish()
@@ -174,7 +176,7 @@ impl BodyWriter {
         })
     }
 
-    /// Gives the message up and frees what was uploaded, if its groups can be reached; else they sweep it in an hour.
+    /// Discards the message and frees its upload. Unreachable groups sweep it after an hour.
     pub async fn abort(mut self) {
         self.in_flight.shutdown().await;
         if !self.pieces.is_empty() {
@@ -185,7 +187,7 @@ impl BodyWriter {
 
     async fn upload(&mut self, piece: EncodedPiece) -> Result<(), StoreError> {
         let number = u32::try_from(self.pieces.len()).unwrap_or(u32::MAX);
-        // One group of several that is out of reach does not hold the others up: it may be served from their queues.
+        // One unreachable group must not delay the others: it can get the message from their queues later.
         let within = if self.targets.len() > 1 {
             DIRECT_WITHIN
         } else {
@@ -211,7 +213,7 @@ impl BodyWriter {
         self.settle((PIECES_IN_FLIGHT - 1) * self.targets.len()).await
     }
 
-    /// Waits until at most `left` proposals are on their way.
+    /// Waits until at most `left` proposals are in flight.
     async fn settle(&mut self, left: usize) -> Result<(), StoreError> {
         while self.in_flight.len() > left {
             let Some(joined) = self.in_flight.join_next().await else {
@@ -244,12 +246,12 @@ fn broken(error: &PieceError) -> StoreError {
     StoreError::Broken(error.to_string())
 }
 
-/// Whether every group could be told.
+/// Returns whether every group confirmed the abort.
 async fn abort_upload(store: &Mailstore, upload: UploadId, groups: Vec<GroupId>) -> bool {
     let mut all = true;
     for group in groups {
         if let Err(error) = store.run(group, AbortUpload { upload }, None, COMMAND_WITHIN).await {
-            tracing::debug!(%group, %error, "upload is left to the sweep");
+            tracing::debug!(%group, %error, "failed to abort the upload, a sweep will free it");
             all = false;
         }
     }
@@ -261,7 +263,7 @@ enum Parts {
     Uploaded { groups: Vec<(GroupId, Option<StoreError>)> },
 }
 
-/// A message that has arrived, ready to be made a message of mailboxes.
+/// A completely received message, ready to be stored in mailboxes.
 pub struct Body {
     store: Mailstore,
     pub(super) facts: BodyFacts,
@@ -288,7 +290,7 @@ impl Body {
         &self.structure
     }
 
-    /// What a command for `group` says of the body, and the blob that goes with it.
+    /// Returns the body source and the blob for a command to `group`.
     pub(crate) fn source(&self, group: GroupId) -> Result<(BodySource, Option<Bytes>), StoreError> {
         let (facts, structure) = (self.facts, self.structure.clone());
         match &self.parts {
@@ -314,7 +316,7 @@ impl Body {
         }
     }
 
-    /// The same, where an earlier command of the group has stored the body.
+    /// Like `source`, but refers to `stored` if an earlier command of the group has stored the body.
     pub(super) fn source_or(
         &self,
         stored: Option<LogIndex>,
@@ -326,8 +328,8 @@ impl Body {
         }
     }
 
-    /// Makes an inline body an upload, for commands that carry several messages: gives what uploads it and how many
-    /// bytes that holds. A body that was uploaded before needs nothing.
+    /// Converts an inline body to an upload, for commands that carry several messages. Returns its size in bytes and the future
+    /// that uploads it, or `None` if it is already uploaded.
     pub(super) fn make_upload(
         &mut self,
         group: GroupId,
@@ -346,15 +348,15 @@ impl Body {
         Some((bytes, upload.boxed()))
     }
 
-    /// Frees what was uploaded to `groups`, if nobody there took it.
+    /// Frees the upload in `groups`, unless a message there uses it.
     pub(super) async fn give_up(&self, groups: Vec<GroupId>) {
         if matches!(self.parts, Parts::Uploaded { .. }) {
             abort_upload(&self.store, self.upload, groups).await;
         }
     }
 
-    /// Frees what was uploaded of a body that becomes no message. What cannot be reached is swept in an hour. Returns
-    /// whether every group was reached.
+    /// Frees the upload of a body that will not be stored. Unreachable groups sweep it after an hour. Returns whether every group
+    /// was reached.
     pub async fn discard(self) -> bool {
         match &self.parts {
             Parts::Uploaded { groups } => {

@@ -1,8 +1,7 @@
-//! Closing deliveries whose clients went on after our reply (DESIGN M14), many in one entry.
+//! Closes deliveries in batches once their clients have received our reply (DESIGN M14).
 //!
-//! Invariant: a delivery is closed only when its session says so. What a dying node had not closed yet stays open until
-//! the end of the window, as that of a session that died. What waits is closed before the same message is delivered again
-//! by this node.
+//! Invariant: only its session closes a delivery. If the node or the session fails first, the delivery stays open until the
+//! duplicate detection window ends. Pending closes are applied before this node delivers the same message again.
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap, VecDeque};
@@ -17,20 +16,20 @@ use crate::command::{CloseDeliveries, ClosedDelivery, Reach};
 use crate::id::DeliveryKey;
 use crate::limits::{CLOSE_EVERY, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX, COMMAND_WITHIN};
 
-/// A recipient, and what the delivery looks like.
+/// A recipient and its delivery key.
 type Name = (AccountId, DeliveryKey);
 
 #[derive(Default)]
 struct Waiting {
-    /// Also those that are being closed now.
+    /// Includes those that are being closed now.
     deliveries: VecDeque<ClosedDelivery>,
-    /// How many have left `deliveries`, all at its front: the number of the first one in it.
+    /// The number of deliveries removed from the front of `deliveries`, and so the sequence number of the first one in it.
     gone: u64,
-    /// Held by whoever closes them, so that another one who has to wait for it can.
+    /// Held while closing them, so that another task can wait for completion.
     turn: Arc<tokio::sync::Mutex<()>>,
 }
 
-/// What waits to be closed.
+/// The deliveries that are waiting to be closed.
 #[derive(Default)]
 pub(super) struct Closing {
     all: Mutex<All>,
@@ -39,7 +38,7 @@ pub(super) struct Closing {
 #[derive(Default)]
 struct All {
     groups: BTreeMap<GroupId, Waiting>,
-    /// How often each name is in `groups`: hardly any delivery looks like one that waits, and this says so at once.
+    /// How often each name occurs in `groups`. A fast path: almost no delivery matches a pending one.
     names: HashMap<Name, u32>,
 }
 
@@ -93,7 +92,7 @@ impl Closing {
         self.lock().add(group, closed);
     }
 
-    /// Whether something waits in `group` that looks like a delivery to one of `to`.
+    /// Whether `group` has a pending close that matches one of `to`.
     fn holds(&self, group: GroupId, to: &[Name]) -> bool {
         self.lock().holds(group, to)
     }
@@ -102,7 +101,7 @@ impl Closing {
         self.lock().groups.entry(group).or_default().turn.clone()
     }
 
-    /// The first ones of a group, and the number behind the last of them.
+    /// Returns the next batch of a group, and the sequence number after its last delivery.
     fn some(&self, group: GroupId) -> (Vec<ClosedDelivery>, u64) {
         let mut all = self.lock();
         let waiting = all.groups.entry(group).or_default();
@@ -111,7 +110,7 @@ impl Closing {
         (some.into_iter().copied().collect(), behind)
     }
 
-    /// Those before the number `behind` are closed.
+    /// Removes the deliveries before sequence number `behind`, which are now closed.
     fn done(&self, group: GroupId, behind: u64) {
         let mut all = self.lock();
         while all.groups.get(&group).is_some_and(|waiting| waiting.gone < behind) {
@@ -125,8 +124,8 @@ impl Closing {
 }
 
 impl Mailstore {
-    /// Before a delivery: closes those that look like it, if there are any. A client that went on after our reply and
-    /// sends the same again means it, also when the closer has not had its turn yet.
+    /// Before a delivery, applies pending closes that match it. A client that received our reply and sends the same message again
+    /// intends a second copy, even if the closer has not run yet.
     pub(super) async fn close_before(&self, group: GroupId, to: &[Name], within: Duration) -> Result<(), StoreError> {
         if self.inner.closing.holds(group, to) {
             self.close_waiting(group, within).await?;
@@ -167,14 +166,14 @@ impl OpenDeliveries {
         self.deliveries.push((group, closed));
     }
 
-    /// Leaves those of other accounts open for good: the client was told that they do not have the message, and will
-    /// send it again.
+    /// Leaves the deliveries to other accounts open permanently: the client got a failure reply for them, and will send the
+    /// message again.
     pub fn retain(&mut self, is_told: impl Fn(AccountId) -> bool) {
         self.deliveries
             .retain(|(_, closed)| closed.reach == Reach::Elsewhere || is_told(closed.account));
     }
 
-    /// The client sent its next command after a reply that took the message. Never waits.
+    /// Call when the client sends its next command after the reply that accepted the message. Never blocks.
     pub fn close(self) {
         for (group, closed) in self.deliveries {
             self.store.inner.closing.add(group, closed);
@@ -182,7 +181,7 @@ impl OpenDeliveries {
     }
 }
 
-/// Closes what sessions of this node say, until it is dropped.
+/// A worker that closes the deliveries that this node's sessions report.
 pub struct DeliveryCloser {
     store: Mailstore,
 }
@@ -204,12 +203,12 @@ impl DeliveryCloser {
         }
     }
 
-    /// Closes what waits now, in all groups at once; what one of them does not take waits for the next turn.
+    /// Closes the pending deliveries of all groups concurrently. Failures are retried in the next round.
     pub async fn turn(&self) {
         let groups = stream::iter(self.store.inner.closing.groups());
         let close = |group| async move {
             if let Err(error) = self.store.close_waiting(group, COMMAND_WITHIN).await {
-                tracing::debug!(%group, %error, "deliveries are closed later");
+                tracing::debug!(%group, %error, "failed to close deliveries, will retry");
             }
         };
         groups.for_each_concurrent(None, close).await;

@@ -37,9 +37,9 @@ impl Account {
                 Err(error @ StoreError::Uncertain(_)) => return Err(error),
                 Err(error) => {
                     return Err(match self.take_back(to, &done).await {
-                        // A deleted mailbox has taken the copies along.
+                        // The copies were deleted with the mailbox.
                         Ok(()) | Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => error,
-                        Err(cause) => StoreError::Uncertain(format!("take back a part of a COPY: {cause}")),
+                        Err(cause) => StoreError::Uncertain(format!("roll back a partial COPY: {cause}")),
                     });
                 }
             }
@@ -65,7 +65,7 @@ impl Account {
         }
     }
 
-    /// What the messages with these UIDs amount to.
+    /// Returns the total count and size of the messages with these UIDs.
     async fn weigh(&self, mailbox: MailboxId, mut uids: &[Uid]) -> Result<Amount, StoreError> {
         let mut sum = Amount::default();
         while let (Some(first), Some(last)) = (uids.first(), uids.last()) {
@@ -82,13 +82,14 @@ impl Account {
         Ok(sum)
     }
 
-    /// Expunges the copies. Neither a quota nor full shelves refuse that. Nobody has deleted them, so undelete keeps none.
+    /// Rolls back by expunging the copies, which works even over quota or on full shelves. The user did not delete them, so
+    /// undelete does not retain them.
     async fn take_back(&self, to: MailboxId, done: &[Copied]) -> Result<(), StoreError> {
         let deleted = FlagSet::from(SystemFlags::DELETED);
         for range in done.iter().filter_map(|copied| copied.target) {
             let uids: Vec<_> = (range.first.get()..=range.last.get()).filter_map(Uid::new).collect();
             self.store_flags(to, &uids, StoreMode::Add, &deleted).await?;
-            // One step has copied them, so one entry takes them.
+            // One step copied them, so they fit into one entry.
             let (account, mailbox, uids) = (self.id(), to, uids.into_iter().collect());
             self.run(Expunge { account, mailbox, uids }, None).await?;
         }

@@ -1,4 +1,4 @@
-//! DELETE. An account that deletes mailboxes faster than its group sweeps them has to wait for sweeps of its own.
+//! DELETE. An account that deletes mailboxes faster than its group sweeps them must run sweeps itself and wait for them.
 
 use mail_model::MailboxName;
 use tokio::time::Instant;
@@ -12,7 +12,7 @@ impl Account {
     /// DELETE.
     ///
     /// # Errors
-    /// See [`StoreError`]; `Limit(Unswept)` if the sweeps have made no room in [`DELETE_SWEEPS_WITHIN`].
+    /// See [`StoreError`]; `Limit(Unswept)` if the sweeps have not caught up within [`DELETE_SWEEPS_WITHIN`].
     pub async fn delete(&self, name: MailboxName) -> Result<(), StoreError> {
         let account = self.id();
         let command = DeleteMailbox { account, name };
@@ -23,7 +23,7 @@ impl Account {
                 return outcome;
             }
             for _ in 0..SWEEPS_PER_TURN {
-                // Whatever becomes of a sweep, the mailbox is still there.
+                // Whatever the sweep's outcome, the mailbox has not been deleted.
                 match tokio::time::timeout_at(deadline, self.run(Sweep, None)).await {
                     Ok(Ok(swept)) if !swept.more => return self.run_deleting(command).await,
                     Ok(Ok(_)) => {}

@@ -1,5 +1,5 @@
-//! Delivery of one message to accounts in any number of groups (DESIGN M13): each recipient has its own answer, and those
-//! whose groups are out of reach may be queued in another one. `docs/developer/delivery.md` has the states.
+//! Delivery of one message to accounts in any number of groups (DESIGN M13). Each recipient has its own result. Recipients whose
+//! groups are unreachable may be queued in another group. `docs/developer/delivery.md` has the states.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -25,15 +25,16 @@ pub struct DeliverRecipient {
     pub prefix: Vec<u8>,
     /// The forward path without brackets, as the client gave it.
     pub path: String,
-    /// Whether the account has room, as far as anybody could say. For one without, the message waits, if somebody else has it.
+    /// Whether the account has free quota, as far as is known. If not, the message is queued for it, provided that another
+    /// recipient gets it.
     pub has_room: bool,
-    /// The notices that the sender has asked for. They stay with a delivery that is queued.
+    /// The DSNs that the sender requested. They are stored with a queued delivery.
     pub asked: Option<AskedNotices>,
     /// It goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
     pub is_junk: bool,
 }
 
-/// Where a recipient has the message, durable on a majority of its group.
+/// The location of a delivered message, which is durable on a majority of its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Placed {
     /// The mailbox.
@@ -44,25 +45,25 @@ pub struct Placed {
     pub uid: Uid,
     /// Its EMAILID.
     pub email: EmailId,
-    /// The transaction that put it there: this one, or an earlier one whose client may not have known (DESIGN M14).
+    /// The transaction that stored it: this one, or an earlier one whose client may have missed the reply (DESIGN M14).
     pub delivery: DeliveryId,
 }
 
-/// A delivery that waits in a queue, durable on a majority of that group, and is made as soon as can be.
+/// A queued delivery. It is durable on a majority of the queue's group, and is delivered as soon as possible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Queued {
     /// The group that holds it.
     pub source: GroupId,
-    /// The transaction that waits.
+    /// The queued transaction.
     pub delivery: DeliveryId,
 }
 
-/// A recipient for whom nothing has to be sent again.
+/// An accepted recipient: the client need not send the message again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepted {
-    /// It has the message.
+    /// The message is stored in the mailbox.
     Placed(Placed),
-    /// It will have it.
+    /// The message is queued.
     Queued(Queued),
 }
 
@@ -80,28 +81,27 @@ impl Accepted {
 /// One mail transaction.
 #[derive(Clone, Debug)]
 pub struct Delivery {
-    /// What its trace and its reply name it.
+    /// The id in its trace header and its reply.
     pub id: DeliveryId,
     /// When the message was received.
     pub date: InternalDate,
     /// When the transaction began, in milliseconds since 1970.
     pub received_ms: u64,
-    /// The reverse path, empty for `<>`; `None` where nobody would send again.
+    /// The reverse path, empty for `<>`; `None` if no client can retry.
     pub sender: Option<String>,
     /// The Message-ID without brackets.
     pub message_id: Option<String>,
-    /// Whether recipients may be queued whose groups are out of reach: where one reply stands for all of them. Never
-    /// without a sender.
+    /// Whether recipients in unreachable groups may be queued. Set when one reply covers all recipients. Requires a sender.
     pub may_queue: bool,
     /// Its recipients at other sites.
     pub outgoing: Option<Outgoing>,
 }
 
-/// What a message is to all of its recipients when a client sends it again (DESIGN M14): its bytes and its sender. The client's
-/// network and the other recipients may change from one attempt to the next.
+/// Hashes what identifies a retried message for all its recipients (DESIGN M14): its bytes and its sender. The client's network
+/// and the other recipients may change between attempts.
 pub(super) fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
     let mut hasher = blake3::Hasher::new();
-    // Behind its length, so that it does not run into what follows.
+    // Length-prefixed, so that the boundary to the next field is unambiguous.
     hasher
         .update(&(sender.len() as u64).to_be_bytes())
         .update(sender.as_bytes());
@@ -109,7 +109,7 @@ pub(super) fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
     hasher
 }
 
-/// What it is to one of them.
+/// Derives the delivery key for one recipient.
 fn key_of(look: &blake3::Hasher, account: AccountId) -> DeliveryKey {
     let mut key = [0; 16];
     let mut hasher = look.clone();
@@ -117,13 +117,13 @@ fn key_of(look: &blake3::Hasher, account: AccountId) -> DeliveryKey {
     DeliveryKey(key)
 }
 
-/// What became of a transaction.
+/// The results of a transaction.
 pub struct Deliveries {
     /// One answer per recipient, in their order.
     pub answers: Vec<Result<Accepted, StoreError>>,
-    /// One answer for all recipients at other sites, if there are any. `OverQuota` says that too much of the originator is held.
+    /// One answer for all recipients at other sites, if any. `OverQuota` means that the originator has too much mail on hold.
     pub outgoing: Option<Result<Enqueued, StoreError>>,
-    /// To be closed when the client goes on after our reply; dropped when it does not.
+    /// Close this when the client continues after our reply; otherwise drop it.
     pub open: OpenDeliveries,
 }
 
@@ -139,7 +139,7 @@ impl Keyed<'_> {
     }
 }
 
-/// What the direct attempt at one group came to.
+/// The result of the direct delivery attempt at one group.
 pub(super) struct GroupAttempt<'r> {
     pub(super) group: GroupId,
     pub(super) recipients: Vec<Keyed<'r>>,
@@ -147,18 +147,18 @@ pub(super) struct GroupAttempt<'r> {
     pub(super) answers: Vec<Result<Accepted, StoreError>>,
     /// The stored body, if anybody got the message.
     pub(super) stored: Option<LogIndex>,
-    /// What was uploaded there is still there, unless it was stored. A group that was not asked sweeps it in an hour.
+    /// The upload still exists in the group, unless it was stored. A group that got no command sweeps it after an hour.
     pub(super) keeps_upload: bool,
     /// The group has answered.
     pub(super) has_answered: bool,
-    /// It knows of every earlier delivery that its client knows of, so that what is queued for it is taken for what it is.
+    /// The group has applied all pending closes for these recipients, so it can tell whether a queued message is a duplicate.
     pub(super) is_up_to_date: bool,
 }
 
 impl Mailstore {
-    /// Delivers to the recipients and answers for each, in their order. An account that is named twice
-    /// gets the message once and both names get its answer. Recipients at other sites are queued last. Where one reply stands
-    /// for all, they are queued only if everybody here has the message or will have it.
+    /// Delivers the message and returns a result for each recipient, in order. An account that is named twice gets the message
+    /// once, and both names get its result. Recipients at other sites are queued last. If one reply covers all recipients, they
+    /// are queued only if every local recipient was accepted.
     pub async fn deliver(&self, body: Body, delivery: &Delivery, recipients: &[DeliverRecipient]) -> Deliveries {
         let groups = by_group(&body, delivery, recipients);
         let may_wait = delivery.may_queue && groups.len() > 1 || recipients.iter().any(|to| !to.has_room);
@@ -174,7 +174,7 @@ impl Mailstore {
         let mut open = self.open_deliveries(delivery, &attempts);
         let mut outgoing = None;
         if let Some(to_send) = &delivery.outgoing {
-            // Boxed, so that other deliveries need no room for it.
+            // Boxed, so that it does not enlarge the future of other deliveries.
             let queued = Box::pin(self.queue_outgoing(&body, delivery, to_send, &attempts, &mut open)).await;
             left.retain(|group| !queued.as_ref().is_ok_and(|(used, _)| used == group));
             outgoing = Some(queued.map(|(_, enqueued)| enqueued));
@@ -223,7 +223,7 @@ impl Mailstore {
             attempt.answers = vec![Err(error); attempt.recipients.len()];
             return attempt;
         }
-        // A command that finds all of its recipients served would take the upload along, which the next one needs.
+        // A command that stores nothing for its recipients would free the upload, which the next command needs.
         let keeps_upload = may_wait || asked > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
         let spanning = keeps_upload.then_some(Spanning::Direct);
         for chunk in attempt.recipients[..asked].chunks(RECIPIENTS_PER_COMMAND) {
@@ -248,14 +248,14 @@ impl Mailstore {
         attempt
     }
 
-    /// What is to be closed once the client goes on.
+    /// Collects the deliveries to close once the client continues.
     fn open_deliveries(&self, delivery: &Delivery, attempts: &[GroupAttempt<'_>]) -> OpenDeliveries {
         let mut open = OpenDeliveries::new(self.clone());
         let is_new = |answer: &Result<Accepted, StoreError>| match answer {
             Ok(Accepted::Placed(placed)) => placed.delivery == delivery.id,
             Ok(Accepted::Queued(_)) | Err(_) => false,
         };
-        // Of a transaction that is repeated, or may be in a group that did not answer, something may wait in a queue.
+        // If the transaction is a retry, or a group did not answer, an attempt may be in a queue.
         let mut answers = attempts.iter().flat_map(|attempt| &attempt.answers);
         let may_wait = !answers.all(is_new);
         let reach = if may_wait { Reach::Target } else { Reach::Alone };
@@ -272,7 +272,7 @@ impl Mailstore {
                     heard_ms: delivery.received_ms,
                 };
                 open.add(attempt.group, closed);
-                // What waits for room may do so in the group that it is for.
+                // A delivery to a full account may be queued in that account's own group.
                 for source in attempts.iter().filter(|_| may_wait) {
                     let reach = Reach::Source;
                     open.add(source.group, ClosedDelivery { reach, ..closed });

@@ -1,14 +1,14 @@
-//! The downgraded form of a message (RFC 6858), for clients that expect ASCII in headers: worked out at arrival, and read later.
+//! The downgraded form of a message (RFC 6858), for clients that expect ASCII headers. It is computed on arrival.
 //!
 //! | message | the hot row | such a client gets |
 //! |---|---|---|
 //! | came with SMTPUTF8 or `APPEND … UTF8`, at level 3, and has UTF-8 in a header | has the mark, and the POP3 size of that form | that form |
-//! | the same, but the structure row has no room for that form | has no mark | the stored bytes |
+//! | the same, but that form does not fit into the structure row | has no mark | the stored bytes |
 //! | any other | has no mark | the stored bytes |
 //!
 //! Invariants
 //! - The entry that makes a message sets its mark. Nothing changes the mark later, and COPY and MOVE keep it.
-//! - The stored bytes are those that came, and quota counts these.
+//! - The message is stored as received, and the quota counts those bytes.
 
 use std::sync::Arc;
 
@@ -19,14 +19,14 @@ use super::{Account, Body, Pop3Counter, StoreError};
 use crate::limits::STRUCTURE_BYTES_MAX;
 use crate::query::Details;
 
-/// Works out the downgraded form of a body that streams through.
+/// Computes the downgraded form of a streamed body.
 #[derive(Default)]
 pub(super) struct Downgrading {
     downgrader: Downgrader,
     pop3: Pop3Counter,
 }
 
-/// What commands have to know of that form.
+/// The properties of the downgraded form that commands need.
 #[derive(Clone, Copy)]
 pub(super) struct DowngradeFacts {
     pop3_size: u64,
@@ -42,7 +42,7 @@ impl Downgrading {
         self.downgrader.push(bytes, &mut |bytes| self.pop3.push(bytes));
     }
 
-    /// Adds the form to the structure `row` of the body; `None` if there is no room.
+    /// Adds the form to the body's structure `row`; `None` if it does not fit.
     pub(super) fn finish(mut self, row: &mut Vec<u8>) -> Option<DowngradeFacts> {
         let (edits, structure) = self.downgrader.finish(&mut |bytes| self.pop3.push(bytes));
         let has_edits = !edits.is_empty();
@@ -57,7 +57,7 @@ impl Downgrading {
 }
 
 impl Body {
-    /// What POP3 sends of the downgraded form of `prefix` and this body, in bytes; `None` if the message has no such form.
+    /// The POP3 size of the downgraded form of `prefix` and this body, in bytes; `None` if the message has no such form.
     pub(super) fn downgraded_size(&self, prefix: &[u8]) -> Option<u32> {
         let facts = self.downgrade.filter(|facts| facts.has_edits || !prefix.is_ascii())?;
         u32::try_from(facts.pop3_size + downgraded(prefix).len() as u64).ok()

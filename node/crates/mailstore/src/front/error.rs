@@ -1,48 +1,48 @@
-//! Why the mail store did not do what a session asked, classed by fault in one place. The class gives the reply.
+//! Errors of the mail store and their classification. The class determines the protocol reply.
 
 use replication::{ProposeError, ReadError};
 
 use crate::codec::CodecError;
 use crate::rejection::Rejection;
 
-/// Whose fault, and what a session says.
+/// The cause of an error, and the reply that a session sends for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ErrorClass {
-    /// The client asked for something that cannot be: IMAP `NO`, SMTP 5xx. Nothing happened.
+    /// The request is invalid: IMAP `NO`, SMTP 5xx. No effect.
     User,
-    /// Trying again later may help: IMAP `NO [UNAVAILABLE]`, SMTP 451. Nothing happened.
+    /// A retry may succeed: IMAP `NO [UNAVAILABLE]`, SMTP 451. No effect.
     Temporary,
-    /// A mistake or damage on our side: IMAP `NO [SERVERBUG]` or `[CORRUPTION]`, SMTP 451, and a human has to look. Nothing happened.
+    /// A bug or data corruption that needs an administrator: IMAP `NO [SERVERBUG]` or `[CORRUPTION]`, SMTP 451. No effect.
     Server,
-    /// Nobody can say whether it happens (P6): IMAP `* BYE [UNAVAILABLE]` without a tagged reply, POP3 closes, SMTP 451.
+    /// The outcome is unknown (P6): IMAP `* BYE [UNAVAILABLE]` without a tagged reply, POP3 closes, SMTP 451.
     Uncertain,
 }
 
-/// See the module.
+/// An error of a mail store operation.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum StoreError {
-    /// The group answered no.
+    /// The group rejected the request.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// The message is expunged and no longer kept: `NO [EXPUNGEISSUED]` (DESIGN M11).
+    /// The message is expunged and no longer retained: `NO [EXPUNGEISSUED]` (DESIGN M11).
     #[error("the message was expunged")]
     Expunged,
     /// The name of a mailbox needs a level that its group does not have yet: `NO [CANNOT]`.
     #[error("a mailbox name can contain % or * only after the administrator has finished the upgrade")]
     WildcardsTooEarly,
-    /// No majority or replica within reach; no effect.
+    /// No quorum or replica is reachable. No effect.
     #[error("{0}")]
     Unavailable(String),
     /// Most shelves of the group are full (DESIGN D12): IMAP `NO [UNAVAILABLE]`, SMTP 452. No effect.
     #[error("{0}")]
     NoSpace(String),
-    /// The majority was lost before the answer, or a change in several steps could be neither completed nor taken back.
+    /// The quorum was lost before the answer, or a multi-step change could be neither completed nor rolled back.
     #[error("{0}")]
     Uncertain(String),
-    /// No copy of a message is whole: IMAP `NO [CORRUPTION]`.
+    /// No intact copy of a message exists: IMAP `NO [CORRUPTION]`.
     #[error("{0}")]
     Damaged(String),
-    /// Bytes that are not what they should be.
+    /// Data is malformed or inconsistent.
     #[error("{0}")]
     Broken(String),
 }
@@ -53,7 +53,7 @@ impl StoreError {
     pub fn class(&self) -> ErrorClass {
         match self {
             Self::Rejected(rejection) => match rejection {
-                // The directory sent us here, or the session did everything right and the state moved on.
+                // The client is not at fault: the directory routed the request here, or the state changed concurrently.
                 Rejection::NoSuchAccount
                 | Rejection::UploadGone
                 | Rejection::BodyGone
@@ -84,8 +84,8 @@ impl StoreError {
         }
     }
 
-    /// The error of an upload that no command has named yet. Whether a piece of it took effect may be uncertain, but it
-    /// is no message, and that is certain.
+    /// Converts the error of an upload that no command refers to yet. Even if the outcome for a piece is uncertain, no message
+    /// was stored.
     #[must_use]
     pub fn of_upload(self) -> Self {
         match self {
@@ -94,14 +94,14 @@ impl StoreError {
         }
     }
 
-    /// Whether reading a message failed because of that message: no copy of a piece is whole, or its rows contradict its bytes.
-    /// Other messages can still be read.
+    /// Whether a read failed because this message is corrupt: a piece has no intact copy, or its rows contradict its bytes. Other
+    /// messages can still be read.
     #[must_use]
     pub fn is_unreadable(&self) -> bool {
         matches!(self, Self::Damaged(_) | Self::Broken(_))
     }
 
-    /// The group's own no, if it was one.
+    /// Returns the group's rejection, if this error is one.
     #[must_use]
     pub fn rejection(&self) -> Option<Rejection> {
         match self {
@@ -127,7 +127,7 @@ impl From<ReadError> for StoreError {
     fn from(error: ReadError) -> Self {
         match error {
             ReadError::Unavailable { .. } => Self::Unavailable(error.to_string()),
-            // Details named it a moment ago: its message was expunged and its time is over.
+            // The blob was in the details a moment ago: its message was expunged and its retention period has ended.
             ReadError::NoSuchBlob(_) => Self::Expunged,
             ReadError::Damaged(_) => Self::Damaged(error.to_string()),
         }

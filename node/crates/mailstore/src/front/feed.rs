@@ -5,23 +5,23 @@ use replication::{Feed, FeedEvent};
 use super::Account;
 use crate::event::AccountEvent;
 
-/// Something to look at.
+/// A change notification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FeedNews {
     /// A command changed these mailboxes.
     Changed(AccountEvent),
-    /// Events may be missing: look at everything.
+    /// Events may have been missed: read everything again.
     Anything,
 }
 
-/// A subscription. Whoever reads after an event, with [`super::Freshness::Seen`], sees its change.
+/// A subscription. After an event, a read with [`super::Freshness::Seen`] reflects its change.
 pub struct AccountFeed {
     account: Account,
     feed: Feed,
 }
 
 impl Account {
-    /// Follows the account from now on.
+    /// Subscribes to the account's future changes.
     #[must_use]
     pub fn follow(&self) -> AccountFeed {
         let feed = self.store().client().subscribe(self.group(), self.id().0);
@@ -33,13 +33,13 @@ impl Account {
 }
 
 impl AccountFeed {
-    /// The next news; `None` once the node shuts down. Cancel safe.
+    /// Waits for the next notification; `None` once the node shuts down. Cancel safe.
     pub async fn next(&mut self) -> Option<FeedNews> {
         let event = self.feed.next().await?;
         Some(self.read(event))
     }
 
-    /// News that are there already.
+    /// Returns a pending notification without waiting.
     pub fn try_next(&mut self) -> Option<FeedNews> {
         let event = self.feed.try_next()?;
         Some(self.read(event))
@@ -50,7 +50,7 @@ impl AccountFeed {
             FeedEvent::Lagged => FeedNews::Anything,
             FeedEvent::Event { token, event } => {
                 self.account.saw(token);
-                // An event of a newer program still says that something happened.
+                // An undecodable event from a newer release still signals a change.
                 AccountEvent::from_bytes(&event).map_or(FeedNews::Anything, FeedNews::Changed)
             }
         }

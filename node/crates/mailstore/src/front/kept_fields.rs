@@ -1,14 +1,14 @@
-//! Header fields that clients have fetched, in the memory of this node. Webmail asks for the same fields of a whole mailbox at
-//! every view, and reading them from the bodies would decompress and hash each body every time.
+//! An in-memory cache of header fields that clients have fetched. Webmail requests the same fields of a whole mailbox for every
+//! view. Reading them from the bodies would decompress and hash each body every time.
 //!
-//! A *list* has one choice of fields for the messages of one mailbox. The keys of a SORT or a THREAD are such a choice, too.
+//! A *list* holds one set of fields for the messages of one mailbox. The keys of a SORT or a THREAD are such a set, too.
 //!
 //! Invariants
-//! - Fields come from checked pieces, and get a checksum of their own. It covers the identity of their message, too. A reader needs
-//!   the present row of that message to get at the bytes (P3).
-//! - Anything may be missing: the caller then reads the body.
-//! - The least recently used list makes room. A full list keeps what it has, so a huge mailbox does not push itself out.
-//! - A list goes [`KEPT_FIELDS_FOR`] after it began, used or not. So nothing of deleted mail stays.
+//! - Fields come from verified pieces and get their own checksum, which also covers the identity of their message. A reader needs
+//!   the message's current row to access the bytes (P3).
+//! - On a cache miss the caller reads the body.
+//! - The least recently used list is evicted first. A full list accepts no more entries, so a huge mailbox does not evict itself.
+//! - A list expires [`KEPT_FIELDS_FOR`] after its creation, used or not, so no data of deleted mail remains.
 //!
 //! Must not know: how fields are chosen from a header.
 
@@ -49,7 +49,7 @@ fn checksum(Summary { uid, hot, .. }: &Summary, bytes: &[u8]) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(identity.as_flattened()), bytes)
 }
 
-/// The hash stands for the choice of fields, which a client can make long.
+/// The set of fields is hashed, because a client can make it long.
 type Key = (AccountId, MailboxId, [u8; 32]);
 
 struct List {
@@ -86,7 +86,7 @@ impl Lists {
         self.memory_bytes += list.memory_bytes;
     }
 
-    /// Takes the least recently used list out, if a limit is exceeded.
+    /// Evicts the least recently used list if a limit is exceeded.
     fn evict(&mut self) -> Option<List> {
         if self.memory_bytes <= KEPT_FIELDS_BYTES_MAX && self.by_key.len() <= KEPT_FIELD_LISTS_MAX {
             return None;
@@ -107,7 +107,7 @@ impl KeptFields {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Drops the lists whose time is over.
+    /// Drops expired lists.
     pub(super) fn expire(&self, now: Instant) {
         let mut lists = self.lock();
         let expired = lists.by_key.extract_if(|_, list| list.began + KEPT_FIELDS_FOR <= now);
@@ -124,7 +124,7 @@ pub struct FieldList {
 }
 
 impl Account {
-    /// The header fields that this node keeps of a mailbox. `choice` says everything that decides which bytes a message gives.
+    /// Returns the cached header fields of a mailbox. `choice` must encode everything that determines a message's cached bytes.
     #[must_use]
     pub fn field_list(&self, mailbox: MailboxId, choice: &[u8]) -> FieldList {
         FieldList {
@@ -152,7 +152,7 @@ impl FieldList {
         found.collect()
     }
 
-    /// How many of `uids` are missing before the first one that is kept; at most a page of them.
+    /// Counts the cache misses in `uids` before the first hit; at most a page of them.
     pub fn missing(&self, uids: impl Iterator<Item = Uid>) -> usize {
         let lists = self.kept.lock();
         let list = lists.by_key.get(&self.key);
@@ -160,7 +160,7 @@ impl FieldList {
         uids.take(PAGE_ROWS).take_while(is_missing).count()
     }
 
-    /// Keeps `bytes`, which were just read from `message`, if the limits allow it.
+    /// Caches `bytes`, which were just read from `message`, if the limits allow it.
     pub fn keep(&self, message: &Summary, bytes: &[u8]) {
         if bytes.len() > KEPT_FIELDS_MESSAGE_BYTES_MAX {
             return;

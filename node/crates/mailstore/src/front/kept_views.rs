@@ -1,12 +1,12 @@
-//! Finds the list of a mailbox on this node. A list lives as long as a view uses it. It is kept longer, so
-//! that the next view reads only what has happened since.
+//! This node's cache of mailbox message lists. A list lives while a view uses it, and stays cached afterwards, so that the next
+//! view reads only the changes since.
 //!
 //! Invariants
-//! - What is kept is derived from the group's state up to `known`, and never taken for the present: whoever begins with it
-//!   asks for the changes since. Mailbox ids are never given twice, and the modseqs of an account never change their
-//!   meaning (DESIGN P2, M4), so it needs no other guard.
+//! - A cached list reflects the group's state up to `known`, and is never assumed to be current: its user queries the changes
+//!   since. No invalidation is needed, because mailbox ids are never reused and an account's modseqs never change their meaning
+//!   (DESIGN P2, M4).
 //! - A mailbox has at most one list, whatever its size.
-//! - At most [`KEPT_VIEWS_MESSAGES_MAX`] messages are kept; what was not asked for the longest goes first.
+//! - At most [`KEPT_VIEWS_MESSAGES_MAX`] messages are cached. The least recently used list is evicted first.
 //!
 //! Must not know: what a view shows its client.
 
@@ -31,12 +31,12 @@ struct Kept {
     views: HashMap<(AccountId, MailboxId), KeptList>,
     /// Messages of all `views`.
     messages: usize,
-    /// Counts uses: the order of going.
+    /// A use counter that gives the eviction order.
     clock: u64,
     by_use: BTreeMap<u64, (AccountId, MailboxId)>,
 }
 
-/// See the module.
+/// An LRU cache of message lists.
 #[derive(Default)]
 pub(super) struct KeptViews {
     kept: Mutex<Kept>,
@@ -53,7 +53,7 @@ impl KeptViews {
         all.get(&(account, mailbox)).and_then(Weak::upgrade).unwrap_or_else(|| {
             if all.len() == all.capacity() {
                 all.retain(|_, list| list.strong_count() > 0);
-                // Else a map that stays nearly full is swept for every new list.
+                // Otherwise a nearly full map would be scanned for every new list.
                 all.reserve(all.len());
             }
             let list = Arc::new(SharedList::new(mailbox));
@@ -62,7 +62,7 @@ impl KeptViews {
         })
     }
 
-    /// Keeps a list that has so many messages now.
+    /// Caches a list that currently has `messages` messages.
     pub(super) fn keep(&self, account: AccountId, list: &Arc<SharedList>, messages: usize) {
         let key = (account, list.mailbox());
         let mut kept = self.lock();

@@ -9,23 +9,23 @@ use replication::Token;
 use super::Mailstore;
 use crate::query::CountQueue;
 
-/// See the module.
+/// Tracks which of the groups led by this node have queued deliveries.
 pub struct LedQueues {
     store: Mailstore,
-    /// Groups where nothing waited when that was counted last, and what the count reflects: while nothing else is applied there,
-    /// nothing waits.
+    /// Groups whose queue was empty at the last count, with the token of that count. The queue stays empty until the group
+    /// applies another entry.
     empty: Mutex<BTreeMap<GroupId, Token>>,
 }
 
 impl LedQueues {
-    /// For the groups that this node leads at each time.
+    /// Covers whichever groups this node currently leads.
     #[must_use]
     pub fn new(store: Mailstore) -> Self {
         let empty = Mutex::default();
         Self { store, empty }
     }
 
-    /// Groups in whose queues something may wait: most have no queue, and there may be hundreds.
+    /// Returns the groups whose queues may be non-empty. There may be hundreds of groups, and most have nothing queued.
     #[must_use]
     pub fn groups(&self) -> Vec<GroupId> {
         let mut groups = self.store.led_groups();
@@ -33,7 +33,7 @@ impl LedQueues {
         groups
     }
 
-    /// How many deliveries wait, as far as the groups can be asked.
+    /// Counts the queued deliveries in the groups that answer.
     pub async fn count(&self) -> u64 {
         let (mut waiting, mut empty) = (0, BTreeMap::new());
         for group in self.store.led_groups() {

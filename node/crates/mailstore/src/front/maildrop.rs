@@ -8,7 +8,7 @@ use crate::id::LockId;
 use crate::limits::MESSAGES_PER_COPY;
 use crate::query::{GetMaildrop, MaildropItem};
 
-/// See the module. The session calls [`Maildrop::renew`] every [`crate::limits::MAILDROP_RENEW`] and ends with
+/// A locked POP3 maildrop. The session calls [`Maildrop::renew`] every [`crate::limits::MAILDROP_RENEW`] and ends with
 /// [`Maildrop::quit`] or [`Maildrop::release`].
 pub struct Maildrop {
     account: Account,
@@ -19,7 +19,7 @@ pub struct Maildrop {
 }
 
 impl Account {
-    /// Locks the maildrop and lists it, as everything acknowledged before has left it.
+    /// Locks the maildrop and lists it. The list reflects all previously acknowledged changes.
     ///
     /// # Errors
     /// See [`StoreError`]; `MaildropInUse` when another session has it.
@@ -36,7 +36,7 @@ impl Account {
         .await?;
         let listed = self.list_maildrop(holder).await;
         if listed.is_err() {
-            // The error of the list is the one that counts; an unreachable lock runs out.
+            // Report the listing error. If the unlock fails, the lock expires.
             let _ = self.run(UnlockMaildrop { account, holder }, None).await;
         }
         listed
@@ -76,10 +76,10 @@ impl Maildrop {
         self.mailbox
     }
 
-    /// Keeps the lock.
+    /// Renews the lock.
     ///
     /// # Errors
-    /// See [`StoreError`]; `MaildropLockLost` when it had run out and another session has or had it.
+    /// See [`StoreError`]; `MaildropLockLost` if it expired and another session acquired it.
     pub async fn renew(&self) -> Result<(), StoreError> {
         let (account, holder) = (self.account.id(), self.holder);
         self.account
@@ -95,7 +95,7 @@ impl Maildrop {
             .map(drop)
     }
 
-    /// QUIT in the transaction state: expunges what DELE marked, and gives the lock back. `+OK` follows `Ok` alone.
+    /// QUIT in the transaction state: expunges what DELE marked, and releases the lock. Send `+OK` only after `Ok`.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -122,7 +122,7 @@ impl Maildrop {
     /// The session ends without QUIT: nothing is deleted.
     ///
     /// # Errors
-    /// See [`StoreError`]; the lock runs out by itself then.
+    /// See [`StoreError`]. The lock then expires by itself.
     pub async fn release(self) -> Result<(), StoreError> {
         let (account, holder) = (self.account.id(), self.holder);
         self.account.run(UnlockMaildrop { account, holder }, None).await

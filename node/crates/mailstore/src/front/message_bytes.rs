@@ -1,7 +1,7 @@
 //! How many bytes POP3 sends of a message (DESIGN M10): bare CR and bare LF as CRLF, and CRLF at the end. Dot-stuffing
 //! and the final dot do not count (RFC 1939, section 11).
 
-/// Counts a body that streams through. An empty body has nothing to end and counts zero.
+/// Counts the POP3 size of a streamed body. An empty body gets no final CRLF and counts as zero.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Pop3Counter {
     bytes: u64,
@@ -14,7 +14,7 @@ impl Pop3Counter {
         self.bytes += bytes.len() as u64;
         for at in memchr::memchr2_iter(b'\r', b'\n', bytes) {
             let before = at.checked_sub(1).map_or(self.last, |before| Some(bytes[before]));
-            // A CR is counted as the CRLF that it is or becomes; the LF behind it was counted with it.
+            // A CR counts as a whole CRLF, so an LF after it is already counted.
             match (before, bytes[at]) {
                 (Some(b'\r'), b'\n') => self.bytes -= 1,
                 _ => self.bytes += 1,
@@ -23,7 +23,7 @@ impl Pop3Counter {
         self.last = bytes.last().copied().or(self.last);
     }
 
-    /// The count, of a body that has ended.
+    /// Returns the size of the complete body.
     #[must_use]
     pub fn finish(self) -> u64 {
         match self.last {

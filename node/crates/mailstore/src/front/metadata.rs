@@ -1,4 +1,4 @@
-//! What mail programs store with a mailbox or with the server (RFC 5464). `None` in place of a mailbox is the server.
+//! Metadata that mail clients store on a mailbox or on the server (RFC 5464). A mailbox of `None` means the server.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +13,7 @@ use crate::rejection::Rejection;
 use crate::state::TOP;
 
 impl Account {
-    /// Whether its group is known to keep metadata. The other functions of this file need that.
+    /// Whether its group is known to support metadata. The other methods in this file require that.
     #[must_use]
     pub fn has_metadata(&self) -> bool {
         self.store().client().level(self.group()) >= Level::METADATA
@@ -52,7 +52,7 @@ impl Account {
         Ok(found.into_iter().map(|(_, name, _)| name).collect())
     }
 
-    /// The values of the first of `names`, at least of one. The others have to be asked for again.
+    /// Returns the values for a prefix of `names`, at least one. The caller must ask again for the rest.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -69,7 +69,7 @@ impl Account {
         self.ask(Freshness::Seen, query).await
     }
 
-    /// Copies each entry for which the account has room, one command for each.
+    /// Copies each entry that fits within the account's limits, with one command each.
     pub(super) async fn copy_entries(&self, from: MailboxId, to: &MailboxName) -> Result<(), StoreError> {
         for name in self.entry_names(Some(from), Freshness::Seen).await? {
             if let Some(value) = self.entry_value(from, &name).await? {
@@ -84,7 +84,7 @@ impl Account {
         Ok(values.pop().flatten())
     }
 
-    /// Returns whether the account had room for it.
+    /// Returns whether the entry fit within the account's limits.
     pub(super) async fn set_entry_if_room(
         &self,
         mailbox: Option<MailboxName>,

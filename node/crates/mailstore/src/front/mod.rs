@@ -1,11 +1,11 @@
-//! What protocol sessions use: accounts, views of mailboxes, bodies that stream in and out, deliveries. Wherever the
-//! group's replicas are, a call either has its effect, or says in its error whether it may still have one.
+//! The API for protocol sessions: accounts, mailbox views, streamed bodies and deliveries. Wherever the group's replicas are, a
+//! call either takes effect, or its error says whether it still may.
 //!
 //! Invariants
 //! - One function reports each acknowledged change, and only after the group committed and applied it (P1).
-//! - Nothing buffers a message: what is in memory of one is bounded by a few pieces.
+//! - No message is buffered whole: at most a few of its pieces are in memory.
 //!
-//! Must not know: the grammar of a protocol, what a reply looks like.
+//! Must not know: protocol grammars and reply formats.
 
 mod account;
 mod analysis;
@@ -95,11 +95,11 @@ pub struct Mailstore {
 
 struct Inner {
     client: Arc<dyn GroupClient>,
-    /// Accounts in use here, so that sessions of one account share what they have seen (DESIGN D6).
+    /// Accounts in use on this node. Sessions of one account share the newest token seen (DESIGN D6).
     accounts: Mutex<HashMap<AccountId, Weak<Shared>>>,
     kept_fields: kept_fields::KeptFields,
     closing: closer::Closing,
-    /// Whether the policy keeps deleted mail.
+    /// Whether the policy retains deleted mail.
     keeps_deleted: AtomicBool,
     kept_views: kept_views::KeptViews,
     saved_views: Option<Arc<saved_views::SavedViews>>,
@@ -124,13 +124,13 @@ impl Shared {
     }
 }
 
-/// The clock of this node in milliseconds since 1970: what is due is looked for by it, and done by log time.
+/// This node's clock in milliseconds since 1970. It is used to find due work; log time decides whether that work is done.
 fn now_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// How new the answer to a read has to be (DESIGN D6).
+/// The consistency level of a read (DESIGN D6).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
     /// Everything that any node acknowledged before: SELECT, STATUS, LIST, NOOP, POP3 log-in. Asks the leader.
@@ -140,13 +140,14 @@ pub enum Freshness {
 }
 
 impl Mailstore {
-    /// On top of a client of the groups.
+    /// Creates a mail store on top of a group client.
     #[must_use]
     pub fn new(client: Arc<dyn GroupClient>) -> Self {
         Self::with(client, None)
     }
 
-    /// The same, with a directory for what helps to open large mailboxes soon after a restart. Nothing is lost with it.
+    /// Like [`Mailstore::new`], with a cache directory that speeds up opening large mailboxes after a restart. Losing it loses no
+    /// data.
     #[must_use]
     pub fn with_views_in(dir: PathBuf, client: Arc<dyn GroupClient>) -> Self {
         Self::with(client, Some(Arc::new(saved_views::SavedViews::new(dir))))
@@ -165,7 +166,7 @@ impl Mailstore {
         Self { inner: Arc::new(inner) }
     }
 
-    /// The handle of an account. Says nothing about whether it exists.
+    /// Returns the handle of an account, without checking that it exists.
     #[must_use]
     pub fn account(&self, id: AccountId, group: GroupId) -> Account {
         let mut accounts = self.inner.accounts.lock().unwrap_or_else(PoisonError::into_inner);
@@ -191,14 +192,14 @@ impl Mailstore {
         self.inner.kept_views.get(account, mailbox)
     }
 
-    /// What earlier views of a mailbox have left on the disk.
+    /// Loads a mailbox's message list from the disk cache.
     async fn saved_view(&self, account: AccountId, mailbox: &MailboxInfo) -> Option<Version> {
         let is_large = mailbox.messages as usize >= SAVED_VIEW_MESSAGES_MIN;
         let saved = self.inner.saved_views.as_ref().filter(|_| is_large)?;
         saved.load(account, mailbox.id).await
     }
 
-    /// Leaves a list to the next view of its mailbox.
+    /// Caches a list for the next view of its mailbox.
     fn keep_list(&self, account: AccountId, list: &Arc<SharedList>) {
         let Some(latest) = list.latest() else { return };
         if let Some(saved) = &self.inner.saved_views {
@@ -244,7 +245,7 @@ impl Mailstore {
         groups.filter(|group| client.leads(*group)).collect()
     }
 
-    /// Erases a part of the mail of a removed account, for ever. Returns whether nothing is left. May be repeated.
+    /// Permanently erases one batch of a removed account's mail. Returns whether nothing is left. Safe to retry.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -254,15 +255,15 @@ impl Mailstore {
         Ok(step.await?.0)
     }
 
-    /// The consistency check of a group's bodies, whoever refers to them.
+    /// Runs the consistency check on all bodies of a group.
     ///
     /// # Errors
-    /// See [`StoreError`]; what is wrong with the bodies is in the report.
+    /// See [`StoreError`]. Inconsistencies are in the report and are not errors.
     pub async fn check_bodies(&self, group: GroupId) -> Result<BodiesReport, StoreError> {
         self.check(group, CheckBodies {}).await
     }
 
-    /// A check reads many rows, so it has more time than other queries.
+    /// A check reads many rows, so it has a longer timeout than other queries.
     async fn check<Q: GroupQuery>(&self, group: GroupId, query: Q) -> Result<Q::Reply, StoreError> {
         let latest = self.client().read_index(group, READ_WITHIN).await?;
         let (report, _) = self.ask_within(group, latest, query, CHECK_WITHIN).await?;

@@ -1,6 +1,6 @@
 //! The outbound queue of one group, for workers and administrators. `docs/developer/outbound.md` has the states.
 //!
-//! Must not know: which node should send what, how a message is sent, and what a notice says.
+//! Must not know: which node should send what, how a message is sent, and the content of a DSN.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -26,7 +26,7 @@ use crate::query::{
 };
 use crate::record::{OutboundName, OutboundSummary};
 
-/// See the module. Each read shows what this handle and its clones have done before.
+/// Handle to a group's outbound queue. Reads reflect the earlier writes of this handle and its clones.
 #[derive(Clone)]
 pub struct OutboundQueue {
     pub(super) store: Mailstore,
@@ -58,7 +58,7 @@ impl Mailstore {
         groups
     }
 
-    /// The sender behind a short SRS address. Any group may have queued its mail, so all are asked.
+    /// Looks up the sender behind a short SRS address. Any group may have queued its mail, so all are queried.
     ///
     /// # Errors
     /// If no group has it, and one of them did not answer.
@@ -100,7 +100,7 @@ impl OutboundQueue {
         self.store.client().level(self.group) >= Level::FORWARDING
     }
 
-    /// Later reads show all that the group has committed by now.
+    /// Makes later reads reflect everything that the group has committed so far.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -118,7 +118,7 @@ impl OutboundQueue {
         Ok(self.ask(GetOutboundSummary).await?.0)
     }
 
-    /// Follows the summary from now on. It begins with all that the group has committed.
+    /// Subscribes to the summary. The first value reflects everything that the group has committed.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -129,7 +129,7 @@ impl OutboundQueue {
         Ok(OutboundFeed { feed, as_of, summary })
     }
 
-    /// Reads the summary anew, after [`OutboundFeed::changed`] has found a gap.
+    /// Reads the summary again, after [`OutboundFeed::changed`] has found a gap.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -138,7 +138,7 @@ impl OutboundQueue {
         Ok(())
     }
 
-    /// A page of the queue, the oldest first, behind `after` if that is given. The last page is empty.
+    /// Returns a page of the queue, oldest first, starting after `after` if given. The last page is empty.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -146,7 +146,7 @@ impl OutboundQueue {
         Ok(self.ask(ListOutbound { after }).await?.0)
     }
 
-    /// Changes rows for an administrator; a page is one entry. Says for each row whether the change applied to it.
+    /// Applies an administrator action, with one entry per page of rows. Returns for each row whether the action applied to it.
     ///
     /// # Errors
     /// See [`StoreError`]. Earlier rows may be changed.
@@ -161,7 +161,7 @@ impl OutboundQueue {
     /// Claims rows that are due. Returns the entry that granted the claims, and the rows. `feed` shows the queue afterwards.
     ///
     /// # Errors
-    /// See [`StoreError`]. Rows may be claimed all the same.
+    /// See [`StoreError`]. Rows may be claimed despite the error.
     pub async fn claim(
         &self,
         claim: ClaimOutbound,
@@ -180,7 +180,7 @@ impl OutboundQueue {
         Ok((entry, entries))
     }
 
-    /// Renews at most [`OUTBOUND_ROWS_PER_COMMAND`] claims. Says for each whether it was renewed.
+    /// Renews at most [`OUTBOUND_ROWS_PER_COMMAND`] claims. Returns for each whether it was renewed.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -188,7 +188,7 @@ impl OutboundQueue {
         Ok(self.run(RenewClaims { claims }).await?.0)
     }
 
-    /// Ends claims whose rows have at most [`OUTBOUND_ROWS_PER_COMMAND`] recipients together. May be repeated.
+    /// Ends claims whose rows have at most [`OUTBOUND_ROWS_PER_COMMAND`] recipients in total. Safe to retry.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -227,13 +227,13 @@ impl OutboundQueue {
 }
 
 impl OutboundFeed {
-    /// The latest summary that has come.
+    /// The latest summary received.
     #[must_use]
     pub fn summary(&self) -> &OutboundSummary {
         &self.summary
     }
 
-    /// Waits for news, and takes all that has come. Returns whether that had no gap. Cancel safe.
+    /// Waits for an event, then consumes all pending ones. Returns `false` if there was a gap. Cancel safe.
     pub async fn changed(&mut self) -> bool {
         let Some(first) = self.feed.next().await else {
             // The node shuts down.
@@ -259,14 +259,14 @@ impl OutboundFeed {
 }
 
 impl OutboundEntry {
-    /// The key of one notice about its message. `mark` tells the notices about one message apart.
+    /// The delivery key of a DSN about its message. `mark` distinguishes several DSNs about one message.
     #[must_use]
     pub fn notice_key(&self, mark: &str) -> DeliveryKey {
         let queued = self.name.queued_ms.to_be_bytes();
         key_of(&[b"outbound", &queued, &self.name.delivery.0, mark.as_bytes()])
     }
 
-    /// The key of one notice for all that its originator has queued on the same day.
+    /// The delivery key of a single notification about all mail that its originator queued on the same day.
     #[must_use]
     pub fn daily_key(&self) -> DeliveryKey {
         let day = (self.name.queued_ms / ALLOWANCE_DAY_MS).to_be_bytes();

@@ -1,4 +1,4 @@
-//! The way into the outbound queue (DESIGN D28). `outbound` has the way out.
+//! Adds messages to the outbound queue (DESIGN D28). The module `outbound` processes the queue.
 
 use std::time::Duration;
 
@@ -13,28 +13,29 @@ use crate::limits::{DIRECT_WITHIN, ENQUEUE_WITHIN, PATH_BYTES_MAX};
 use crate::record::{LocalCopy, OutboundEnvelope, StoredSender};
 use crate::state::Allowance;
 
-/// Stands for recipients elsewhere, where closings name an account.
+/// The placeholder account for closing deliveries to recipients at other sites.
 const NO_ACCOUNT: AccountId = AccountId(0);
 
 /// The part of a transaction that is for other sites.
 #[derive(Clone, Debug)]
 pub struct Outgoing {
-    /// The group that queues it and counts its allowance: always the same for one originator. The body is written for it.
+    /// The group that queues it and counts its rate limit: always the same for one originator. The body is written for this
+    /// group.
     pub group: GroupId,
     /// What all recipients have in common.
     pub envelope: OutboundEnvelope,
     /// At least one, at most [`crate::limits::OUTBOUND_RECIPIENTS_MAX`]. One that is named twice gets the message once.
     pub recipients: Vec<OutgoingTo>,
-    /// What it costs its originator, if anything.
+    /// The charge against the originator's rate limit, if any.
     pub allowance: Option<Allowance>,
     /// The sender behind the reverse path, if that is a short SRS address.
     pub stored_sender: Option<StoredSender>,
-    /// Whether some of the recipients are members of an alias that also has accounts. The message then waits for full accounts
-    /// even if no other account has room.
+    /// Whether some of the recipients are members of an alias that also has accounts. The message is then queued for full
+    /// accounts even if no other account has free quota.
     pub has_alias_members: bool,
 }
 
-/// Where a message of our own goes.
+/// The remote recipients of a message that the cluster generates.
 #[derive(Clone, Debug)]
 pub struct OwnOutgoing {
     /// What all recipients have in common.
@@ -46,7 +47,7 @@ pub struct OwnOutgoing {
 }
 
 impl Outgoing {
-    /// The same, but no forwarded recipient relies on a copy in a mailbox.
+    /// Returns a clone in which no forwarded recipient relies on a copy in a mailbox.
     fn without_copies(&self) -> Self {
         let mut outgoing = self.clone();
         for forwarded in outgoing.recipients.iter_mut().filter_map(|to| to.forwarded.as_mut()) {
@@ -59,7 +60,7 @@ impl Outgoing {
         self.stored_sender.is_some() || self.recipients.iter().any(|to| to.forwarded.is_some())
     }
 
-    /// What the message is to each recipient when a client sends it again (DESIGN M14).
+    /// Derives each recipient's key for duplicate detection (DESIGN M14).
     fn keys(&self, body: &Body, delivery: &Delivery) -> Vec<DeliveryKey> {
         let look = look_of(body, delivery.sender.as_deref().unwrap_or_default());
         let key = |to: &OutgoingTo| {
@@ -73,7 +74,7 @@ impl Outgoing {
 }
 
 impl Mailstore {
-    /// Queues the recipients elsewhere, after those here have had their `attempts`. Returns the group that has taken them.
+    /// Queues the remote recipients, after the `attempts` for the local ones. Returns the group that queued them.
     pub(super) async fn queue_outgoing(
         &self,
         body: &Body,
@@ -83,7 +84,7 @@ impl Mailstore {
         open: &mut OpenDeliveries,
     ) -> Result<(GroupId, Enqueued), StoreError> {
         let all_have_it = attempts.iter().flat_map(|attempt| &attempt.answers).all(Result::is_ok);
-        // With one reply for all, the client hears of a failure. It may never send again, or send something else.
+        // With one reply for all recipients, the client gets a failure. It may never retry, or may send a different message.
         if delivery.may_queue && !all_have_it {
             return Err(StoreError::Unavailable(
                 "recipients here have to get it first".to_owned(),
@@ -108,7 +109,7 @@ impl Mailstore {
             }
             Err(error) => return Err(error),
         };
-        // A client that is told of any failure sends again, perhaps to an alias that also leads elsewhere.
+        // A client that gets any failure retries, perhaps to an alias that also has remote members.
         for key in keys.into_iter().filter(|_| all_have_it) {
             let closed = ClosedDelivery {
                 account: NO_ACCOUNT,
@@ -122,7 +123,7 @@ impl Mailstore {
         Ok((group, enqueued))
     }
 
-    /// A group that can have the body, and probably has a majority: it has just answered, or this node leads it.
+    /// Picks a failover group that can get the body and probably has a quorum: it has just answered, or this node leads it.
     fn stand_in(&self, outgoing: &Outgoing, body: &Body, attempts: &[GroupAttempt<'_>]) -> Option<GroupId> {
         let answered = attempts.iter().filter(|attempt| attempt.has_answered);
         let likely = answered.map(|attempt| attempt.group).chain(self.led_groups());
@@ -157,7 +158,7 @@ impl Mailstore {
         Ok(self.run(group, command, blob, within).await?.0)
     }
 
-    /// Queues a message of our own for recipients elsewhere. Sent again to the same group under the same key, it leaves once.
+    /// Queues a generated message for remote recipients. Repeated calls with the same group and key send it once.
     ///
     /// # Errors
     /// See [`StoreError`].

@@ -1,6 +1,6 @@
-//! Queueing what could not be delivered directly (DESIGN M13, D17). `queued` has the way out of the queue.
+//! Queues deliveries that could not be made directly (DESIGN M13, D17). The module `queued` processes the queue.
 //!
-//! Invariant: nothing is queued unless that settles the whole transaction.
+//! Invariant: nothing is queued unless the whole transaction then succeeds.
 
 use mail_model::LogIndex;
 
@@ -10,14 +10,14 @@ use crate::command::{Enqueue, EnqueueFor};
 use crate::limits::{ENQUEUE_WITHIN, PATH_BYTES_MAX, RECIPIENTS_PER_COMMAND, SOURCES_TRIED};
 use crate::rejection::Rejection;
 
-/// Whether a group was out of reach, so that its recipients can only wait.
+/// Whether a group was unreachable, so that its recipients can only be queued.
 fn is_out_of_reach(error: &StoreError) -> bool {
     matches!(error, StoreError::Unavailable(_) | StoreError::Uncertain(_))
 }
 
 impl Mailstore {
-    /// Queues the recipients whose groups are out of reach, or who have no room, in a group that has answered, if that settles the
-    /// whole transaction; their answers say so.
+    /// Queues the recipients that are unreachable or over quota in a group that has answered, and updates their answers. Does so
+    /// only if the whole transaction then succeeds.
     pub(super) async fn queue_rest(
         &self,
         body: &Body,
@@ -40,7 +40,7 @@ impl Mailstore {
             .enumerate()
             .filter(|(_, attempt)| attempt.has_answered || may_hold(attempt))
             .collect();
-        // Where the body is stored, nothing has to be sent again.
+        // Prefer a group that has stored the body, so that it need not be sent again.
         sources.sort_by_key(|(_, attempt)| (attempt.stored.is_none(), !attempt.has_answered));
         let waiting: Vec<_> = attempts.iter().flat_map(waiting).collect();
         let mut used = None;
@@ -50,7 +50,7 @@ impl Mailstore {
                     used = Some((at, stored));
                     break;
                 }
-                Err(error) => tracing::debug!(source = %source.group, %error, "a delivery cannot be queued here"),
+                Err(error) => tracing::debug!(source = %source.group, %error, "failed to queue the delivery in this group"),
             }
         }
         if let Some((at, stored)) = used {
@@ -106,12 +106,12 @@ fn is_full(error: &StoreError) -> bool {
     error.rejection() == Some(Rejection::OverQuota)
 }
 
-/// Whether somebody failed, and all who did can be queued: those out of reach if they `may_queue`, and those without room, in their
-/// mailboxes or on the disks of their group, if anybody else has the message.
+/// Whether some recipients failed and all of those can be queued. Unreachable ones can if `may_queue` is set. Those over quota,
+/// or whose group's disks are full, can if another recipient has the message.
 fn can_wait(attempts: &[GroupAttempt<'_>], may_queue: bool, leaves_for_others: bool) -> bool {
     let answers = || attempts.iter().flat_map(|attempt| &attempt.answers);
     let somebody_has_it = answers().any(Result::is_ok);
-    // Who has to send all of it again may change it, and then others have it twice.
+    // A client that must resend everything may change the message, and the other recipients would then get it twice.
     let can_wait = |error: &StoreError| match error {
         StoreError::NoSpace(_) => may_queue && somebody_has_it,
         error => may_queue && is_out_of_reach(error) || (somebody_has_it || leaves_for_others) && is_full(error),
@@ -121,13 +121,13 @@ fn can_wait(attempts: &[GroupAttempt<'_>], may_queue: bool, leaves_for_others: b
     failed.peek().is_some() && up_to_date && failed.all(can_wait)
 }
 
-/// The recipients of an attempt who do not have the message, and whether it is for want of room.
+/// Returns the failed recipients of an attempt, each with whether it is over quota.
 fn waiting<'a, 'r>(attempt: &'a GroupAttempt<'r>) -> impl Iterator<Item = (&'a Keyed<'r>, bool)> {
     let both = attempt.recipients.iter().zip(&attempt.answers);
     both.filter_map(|(to, answer)| Some((to, is_full(answer.as_ref().err()?))))
 }
 
-/// Those who waited are accepted.
+/// Marks the failed recipients as queued.
 fn accept(attempts: &mut [GroupAttempt<'_>], queued: Queued) {
     let answers = attempts.iter_mut().flat_map(|attempt| &mut attempt.answers);
     answers

@@ -1,9 +1,8 @@
-//! What waits in the queue of a group (DESIGN M13, D17), and the steps by which it leaves.
+//! Reads and processes the delivery queue of a group (DESIGN M13, D17).
 //!
-//! Invariant: every step may be repeated, by the same node or by another one; `docs/developer/delivery.md` says why nothing
-//! is lost or doubled by that.
+//! Invariant: any node may repeat any step. `docs/developer/delivery.md` explains why that loses and duplicates nothing.
 //!
-//! Must not know: whether a delivery is tried again or given up, and who is told.
+//! Must not know: whether a delivery is retried or abandoned, and who is notified.
 
 use std::collections::BTreeMap;
 
@@ -40,19 +39,19 @@ impl QueuedDelivery {
         &self.row
     }
 
-    /// The key of the notice about its end.
+    /// The delivery key of its final DSN.
     #[must_use]
     pub fn notice_key(&self) -> DeliveryKey {
         key_of(&[b"notice", &self.name.key.0, &self.name.delivery.0])
     }
 
-    /// The key of one notice for all deliveries that were queued on the same day.
+    /// The delivery key of a single notification about all deliveries that were queued on the same day.
     #[must_use]
     pub fn daily_key(&self) -> DeliveryKey {
         key_of(&[b"daily", &(self.row.queued_ms / 86_400_000).to_be_bytes()])
     }
 
-    /// The key of the notice that its account is full: the same for all deliveries to that account.
+    /// The delivery key of the notification that its account is full. It is the same for all deliveries to that account.
     #[must_use]
     pub fn full_key(&self) -> DeliveryKey {
         key_of(&[b"full", &self.row.account.0.to_be_bytes()])
@@ -87,7 +86,7 @@ struct BatchName {
 }
 
 impl<'q> QueueBatch<'q> {
-    /// Everything in a page of a queue.
+    /// Splits a page of a queue into batches.
     #[must_use]
     pub fn all_of(page: &'q [QueuedDelivery]) -> Vec<Self> {
         let mut batches: BTreeMap<BatchName, Vec<&QueuedDelivery>> = BTreeMap::new();
@@ -115,7 +114,7 @@ impl<'q> QueueBatch<'q> {
         self.name.target
     }
 
-    /// Whether it waits for room in the mailboxes, and not for the group.
+    /// Whether it waits for free quota, and not for an unreachable group.
     #[must_use]
     pub fn heeds_quota(&self) -> bool {
         self.name.heeds_quota
@@ -125,15 +124,15 @@ impl<'q> QueueBatch<'q> {
 /// Why nothing of a batch was delivered.
 #[derive(Debug, thiserror::Error)]
 pub enum BatchError {
-    /// The message cannot be read where it waits.
+    /// The queued message cannot be read.
     #[error(transparent)]
     Source(StoreError),
-    /// The group that it is for does not take it.
+    /// The target group does not accept it.
     #[error(transparent)]
     Target(StoreError),
 }
 
-/// The queue of one group, while somebody works on it: each page reflects what was done before.
+/// Handle to one group's queue. Each page reflects the handle's earlier writes.
 pub struct GroupQueue {
     store: Mailstore,
     group: GroupId,
@@ -147,7 +146,7 @@ impl GroupQueue {
         self.group
     }
 
-    /// The first page of what is due by a time, in milliseconds since 1970.
+    /// Returns the first page of deliveries that are due by `by_ms`, in milliseconds since 1970.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -156,7 +155,7 @@ impl GroupQueue {
         self.store.queue_page(self.group, self.seen, query).await
     }
 
-    /// A page of the whole queue, behind `after` if that is given. The last page is empty.
+    /// Returns a page of the whole queue, starting after `after` if given. The last page is empty.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -166,7 +165,7 @@ impl GroupQueue {
         self.store.queue_page(self.group, self.seen, query).await
     }
 
-    /// Later reads show all that the group has committed by now. A node that does not lead the group needs that.
+    /// Makes later reads reflect everything that the group has committed so far. Needed on a node that does not lead the group.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -176,10 +175,10 @@ impl GroupQueue {
         Ok(())
     }
 
-    /// Delivers a batch that is not empty; an answer each, in their order. What was delivered before is not delivered again.
+    /// Delivers a non-empty batch and returns a result for each delivery, in order. Completed deliveries are not repeated.
     ///
     /// # Errors
-    /// When nothing is delivered, as far as anybody can say.
+    /// If no delivery is known to have succeeded.
     pub async fn deliver(&self, batch: &QueueBatch<'_>) -> Result<Vec<Result<Placed, StoreError>>, BatchError> {
         let Some(first) = batch.deliveries.first() else {
             return Ok(Vec::new());
@@ -208,7 +207,7 @@ impl GroupQueue {
         delivered.map_err(BatchError::Target)
     }
 
-    /// The beginning of a message, at most so many bytes.
+    /// Reads up to `bytes_max` bytes from the start of a message.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -216,7 +215,7 @@ impl GroupQueue {
         self.body(delivery.row.body).await?.beginning(bytes_max).await
     }
 
-    /// Puts deliveries off, each with the group where its account is now.
+    /// Defers deliveries, and updates each with its account's current group.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -258,13 +257,13 @@ impl GroupQueue {
     }
 }
 
-/// A message that this cluster has written itself.
+/// A message that the cluster generates.
 pub struct OwnMessage<'m> {
     /// All of it but the trace headers.
     pub bytes: &'m [u8],
     /// When it was written.
     pub date: InternalDate,
-    /// Sent again under the same key, it is there once.
+    /// The key for duplicate detection: repeats with the same key are stored once.
     pub key: DeliveryKey,
 }
 
@@ -289,15 +288,15 @@ struct FromQueue<'q> {
 }
 
 impl Mailstore {
-    /// The queue of a group, to be worked on.
+    /// Returns a handle to a group's queue.
     #[must_use]
     pub fn queue(&self, group: GroupId) -> GroupQueue {
         let (store, seen) = (self.clone(), Token::default());
         GroupQueue { store, group, seen }
     }
 
-    /// A page of what is due in the queue of a group by a time, in milliseconds since 1970; behind `after`, if given.
-    /// `u64::MAX` lists the whole queue.
+    /// Returns a page of a group's deliveries that are due by `by_ms`, in milliseconds since 1970, starting after `after` if
+    /// given. `u64::MAX` lists the whole queue.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -324,10 +323,10 @@ impl Mailstore {
         Ok(deliveries.map(|(name, row)| QueuedDelivery { name, row }).collect())
     }
 
-    /// Places a message of our own in the INBOXes of all recipients, whatever their quota.
+    /// Delivers a generated message to the INBOX of each recipient, ignoring quotas.
     ///
     /// # Errors
-    /// The first one; others may have the message.
+    /// The first error. Other recipients may have the message.
     pub async fn place_own(
         &self,
         message: &OwnMessage<'_>,
@@ -348,7 +347,7 @@ impl Mailstore {
             for recipients in recipients.chunks(RECIPIENTS_PER_COMMAND) {
                 let mut writer = self.body_writer([group]);
                 writer.push(message.bytes).await?;
-                // Whenever it is sent again, it is a repetition of itself.
+                // Every repeat counts as a duplicate, however late it comes.
                 let from = FromQueue {
                     delivery: DeliveryId(message.key.0),
                     heard_ms: Some(u64::MAX),
@@ -366,8 +365,8 @@ impl Mailstore {
         Ok(())
     }
 
-    /// Places an undeliverable message of `source` in the inbox of one account, whatever its quota. Placed again under the same
-    /// key, it is there once.
+    /// Delivers an undeliverable message of `source` to one account's INBOX, ignoring its quota. Repeats with the same key are
+    /// stored once.
     pub(super) async fn place_undeliverable(
         &self,
         source: &OutboundQueue,
@@ -399,7 +398,7 @@ impl Mailstore {
         answer.unwrap_or_else(|| Err(StoreError::Broken("a recipient has no answer".to_owned())))
     }
 
-    /// Delivers to accounts of `group`, at most [`RECIPIENTS_PER_COMMAND`] of them; an answer each, in their order.
+    /// Delivers to at most [`RECIPIENTS_PER_COMMAND`] accounts of `group`. Returns a result for each, in order.
     async fn deliver_from_queue(
         &self,
         group: GroupId,

@@ -1,16 +1,16 @@
-//! What clients need that keep a copy of a mailbox (RFC 7162): changes since a modseq, and stores on a condition.
+//! CONDSTORE and QRESYNC (RFC 7162), for clients that cache a mailbox: changes since a modseq, and conditional stores.
 //!
 //! A view has no modseqs. They are read from rows, which may be newer than the view.
 //!
-//! | a client knows modseq `since` | it is told as changed | and as vanished |
+//! | a client knows modseq `since` | reported as changed | and as vanished |
 //! |---|---|---|
 //! | at or above the view's | nothing | nothing |
 //! | at or above the mailbox's `tombstone_floor` | messages with a higher modseq | tombstones with a higher modseq |
-//! | below the floor | every message: a recovered group has lost flags, too | every UID that was given and is not there |
+//! | below the floor | every message: a recovered group has lost flags, too | every UID that was assigned and no longer exists |
 //!
 //! Invariants
 //! - No modseq above [`MailboxView::known`] is shown. So a modseq is never newer than the flags beside it.
-//! - The group's log gives modseqs, and a view opens with all that any node acknowledged. So they hold at every node.
+//! - The group's log assigns modseqs, and a new view reflects all that any node acknowledged. So modseqs are valid on every node.
 
 use std::ops::RangeInclusive;
 
@@ -25,10 +25,10 @@ use crate::uid_set::UidSet;
 /// What has happened in a mailbox after a modseq.
 #[derive(Debug, Default)]
 pub(super) struct History {
-    /// Messages that are new or have other flags, ascending, with their last modseq.
+    /// Messages that are new or have changed flags, ascending, with their last modseq.
     changed: Vec<(Uid, ModSeq)>,
     vanished: Vec<Uid>,
-    /// The group has forgotten a part of it.
+    /// The group no longer has part of this history.
     has_gap: bool,
 }
 
@@ -43,17 +43,17 @@ pub(super) fn modseq_in(ascending: &[(Uid, ModSeq)], uid: Uid) -> Option<ModSeq>
     Some(ascending[at].1)
 }
 
-/// How a view differs from a client's copy. See the module.
+/// How a view differs from a client's cached copy.
 #[derive(Debug, Default)]
 pub struct Resync {
-    /// Messages that are new or have other flags. It may have UIDs that the view lacks.
+    /// Messages that are new or have changed flags. May include UIDs that the view lacks.
     pub changed: UidSet,
     /// UIDs that are gone. The view has none of them.
     pub vanished: UidSet,
 }
 
 impl Account {
-    /// Whether its group is known to take [`Account::store_unchanged`].
+    /// Whether its group is known to support [`Account::store_unchanged`].
     #[must_use]
     pub fn has_conditional_store(&self) -> bool {
         self.store().client().level(self.group()) >= Level::SCREENING
@@ -86,7 +86,7 @@ impl Account {
         Ok(UidSet::of_ranges(modified))
     }
 
-    /// Reads pages of changes until `enough` says so, or until there are no more.
+    /// Reads pages of changes until `enough` returns `true` or none are left.
     pub(super) async fn history(
         &self,
         mailbox: MailboxId,
@@ -131,7 +131,7 @@ impl MailboxView {
         stored.min(self.known())
     }
 
-    /// What a client has to be told that knows the mailbox up to `since`.
+    /// Returns the changes to report to a client that knows the mailbox up to `since`.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -148,7 +148,7 @@ impl MailboxView {
                 vanished: UidSet::of_ranges(self.gaps().filter_map(ends)),
             });
         }
-        // The client hears of the others when they leave the view.
+        // The others are reported when they leave the view.
         let vanished = history.vanished.into_iter().filter(|uid| self.seq_of(*uid).is_none());
         Ok(Resync {
             changed: history.changed.into_iter().map(|(uid, _)| uid).collect(),
@@ -156,7 +156,7 @@ impl MailboxView {
         })
     }
 
-    /// The UIDs that were given before the last sync and are not in the view.
+    /// The UIDs that were assigned before the last sync and are not in the view.
     fn gaps(&self) -> impl Iterator<Item = RangeInclusive<u32>> {
         let there = self.entries().iter().map(|entry| u64::from(entry.uid.get()));
         let mut next = 1;

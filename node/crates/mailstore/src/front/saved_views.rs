@@ -1,15 +1,14 @@
-//! The views of large mailboxes on this node's own disk, so that after a restart, too, the next one reads only what has
-//! happened since.
+//! A cache of large mailboxes' message lists on this node's disk. Even after a restart, a new view reads only the changes since.
 //!
-//! A file for each mailbox. Little-endian: version (1 byte), known modseq (8) and UID (4), number of messages (4); the runs;
-//! BLAKE3 of all that (32). A run has messages with consecutive UIDs and the same keywords: what the first UID is above the last
-//! one before, the first message's flags (1), how many messages follow, the keywords behind their length (1), the flags of those
-//! that follow (1 each). Both numbers are LEB128. In version 1 a run is one message, and its second number does not count.
+//! Each mailbox has one file, little-endian: version (1 byte), known modseq (8) and UID (4), number of messages (4); the runs;
+//! BLAKE3 of all that (32). A run holds messages with consecutive UIDs and the same keywords: the delta from the previous UID,
+//! the first message's flags (1), the count of following messages, the length of the keywords (1), the keywords, and the flags of
+//! the following messages (1 each). Delta and count are LEB128. In version 1 a run is one message, and the count is ignored.
 //!
 //! Invariants
-//! - As in [`kept_views`](super::kept_views): what is here is derived, and never taken for the present.
-//! - A file that is not what was written is as good as none, so nothing is synced.
-//! - One view is written at a time; those that come meanwhile are not.
+//! - As in [`kept_views`](super::kept_views), the data is derived and never assumed to be current.
+//! - A corrupt file is treated as missing, so nothing is synced.
+//! - One view is written at a time. Views that arrive meanwhile are skipped.
 
 use std::collections::HashMap;
 use std::fs;
@@ -35,16 +34,16 @@ const VERSION_WITHOUT_RUNS: u8 = 1;
 const HEAD_BYTES: usize = 1 + 8 + 4 + 4;
 const HASH_BYTES: usize = 32;
 
-/// See the module.
+/// The disk cache of message lists.
 pub(super) struct SavedViews {
     dir: PathBuf,
-    /// What the files have, as far as that is known.
+    /// The position of each file, where known.
     saved: Mutex<HashMap<(AccountId, MailboxId), Position>>,
     writing: Semaphore,
 }
 
 impl SavedViews {
-    /// In a directory that need not be there yet.
+    /// The directory need not exist yet.
     pub(super) fn new(dir: PathBuf) -> Self {
         Self {
             dir,
@@ -61,7 +60,7 @@ impl SavedViews {
         self.dir.join(format!("{account}-{mailbox}"))
     }
 
-    /// What was left of a mailbox.
+    /// Loads a mailbox's cached list.
     pub(super) async fn load(&self, account: AccountId, mailbox: MailboxId) -> Option<Version> {
         let file = self.file(account, mailbox);
         let view = spawn_blocking(move || decode(&fs::read(file).ok()?)).await.ok()??;
@@ -69,7 +68,7 @@ impl SavedViews {
         Some(view)
     }
 
-    /// Writes a large mailbox, unless the file has nearly all of it.
+    /// Writes a large mailbox's list, unless its file is nearly up to date.
     pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &Version) {
         let len = view.entries.len();
         let changes = |saved: &Position| view.known.modseq.0.saturating_sub(saved.modseq.0);
@@ -77,20 +76,20 @@ impl SavedViews {
         if len < SAVED_VIEW_MESSAGES_MIN || self.saved().get(&(account, mailbox)).is_some_and(has_it) {
             return;
         }
-        // Views are dropped when the process ends, too.
+        // Views are also dropped at process exit, when there may be no runtime.
         let Ok(runtime) = Handle::try_current() else { return };
         let (views, view) = (self.clone(), view.clone());
         drop(runtime.spawn_blocking(move || {
             let Ok(_turn) = views.writing.try_acquire() else { return };
             match write(&views.dir, &views.file(account, mailbox), &encode(&view)) {
                 Ok(()) => drop(views.saved().insert((account, mailbox), view.known)),
-                Err(error) => tracing::debug!(%error, "the view of a mailbox is not kept on the disk"),
+                Err(error) => tracing::debug!(%error, "failed to write the mailbox view to the disk cache"),
             }
         }));
     }
 }
 
-/// Puts a file in its place, and removes the oldest ones where there are too many.
+/// Replaces a file atomically, and removes the oldest files beyond the limit.
 fn write(dir: &Path, file: &Path, bytes: &[u8]) -> io::Result<()> {
     fs::create_dir_all(dir)?;
     let new = dir.join("new");
@@ -153,7 +152,7 @@ fn decode(bytes: &[u8]) -> Option<Version> {
     let mut left = rest.get_u32_le();
     let (mut entries, mut uid) = (ListBuilder::default(), 0_u32);
     while left > 0 {
-        // Most short runs begin with four bytes, which are read three times as fast that way.
+        // Fast path, three times as fast: most short runs have a four-byte header.
         let (uid_above, flags, more, keywords) = match rest {
             [uid_above @ ..0x80, flags, more @ ..0x80, 0, after @ ..] => {
                 rest = after;

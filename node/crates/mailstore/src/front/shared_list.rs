@@ -1,16 +1,16 @@
-//! The one list that a node has of a mailbox, and how sessions bring it up to date.
+//! A mailbox's message list, which all sessions of a node share and bring up to date.
 //!
 //! | the list | a session that needs it |
 //! |---|---|
 //! | is less than a page of changes behind | reads that page and publishes the result, unless another session was faster |
-//! | is not loaded, further behind, or older than the tombstones | waits for its turn, and reads what is still missing then |
+//! | is not loaded, further behind, or older than the tombstones | acquires the load permit, then reads what is still missing |
 //!
 //! Invariants
 //! - A published version never changes, and only one with a higher `known` replaces it.
 //! - A version is published only after the last page of changes. Before that it may lack a message below its highest UID.
-//! - A session that fails or is cancelled publishes nothing. It never waits for its client while it has the turn.
+//! - A session that fails or is cancelled publishes nothing. It never waits for its client while it holds the permit.
 //!
-//! Must not know: what a session has told its client.
+//! Must not know: what a session has reported to its client.
 
 use std::borrow::Cow;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -44,7 +44,7 @@ impl Version {
     }
 }
 
-/// What a session learns when it brings the list up to date.
+/// The result of refreshing the list.
 pub(super) struct News {
     pub(super) version: Version,
     /// How many keywords the mailbox has at that version. `None` if the session has to ask.
@@ -56,12 +56,12 @@ pub(super) struct News {
 #[derive(Default)]
 struct State {
     latest: Option<Version>,
-    /// How many turns have failed, and why the last one did.
+    /// The number of failed loads, and the last error.
     failures: u64,
     failure: Option<StoreError>,
 }
 
-/// See the module.
+/// The shared, versioned message list of one mailbox.
 pub(super) struct SharedList {
     mailbox: MailboxId,
     state: Mutex<State>,
@@ -93,7 +93,7 @@ impl SharedList {
         self.latest().filter(|latest| latest.known >= wanted)
     }
 
-    /// Returns the latest version, which is this one only if it knows more.
+    /// Publishes `version` if it is newer, and returns the latest version.
     fn publish(&self, version: Version) -> Version {
         let latest = &mut self.state().latest;
         latest.take_if(|latest| latest.known < version.known);
@@ -108,7 +108,7 @@ impl SharedList {
         }
         let failures = self.state().failures;
         let _turn = self.turn.acquire().await;
-        // If the group is out of reach, the sessions that waited must not run into the time limit one after the other.
+        // If the group is unreachable, waiting sessions share the error instead of timing out one after another.
         if let Some(failure) = self.failure_after(failures) {
             return Err(failure);
         }
@@ -132,7 +132,7 @@ impl SharedList {
         let (through, keywords, first_recent) = (changes.through, changes.keywords, changes.first_recent);
         let version = if changes.more || changes.has_gap_after(before.known) {
             drop((before, changes));
-            // Boxed, so that an idle session does not hold the room for it.
+            // Boxed, so that it does not enlarge the future of an idle session.
             Box::pin(self.reopen(account)).await?
         } else {
             match self.latest().unwrap_or(before) {
@@ -161,7 +161,7 @@ impl SharedList {
         account.ask(freshness, query).await
     }
 
-    /// The work of a turn: reads the changes since the version in memory or on the disk, or else the whole mailbox.
+    /// Reads the changes since the version in memory or on disk, or else the whole mailbox. The caller holds the permit.
     async fn read(&self, account: &Account, selected: &Selected) -> Result<Version, StoreError> {
         let info = &selected.info;
         let old = match self.latest() {
@@ -214,7 +214,7 @@ impl SharedList {
             let known = Position::after(info.highest_modseq);
             let version = Version { entries, known };
             // A newer row may have a keyword that the mailbox did not have at `known`. And a message that was expunged during the
-            // load is missing already, so no later sync would tell a client of QRESYNC that it is gone.
+            // load is already missing, so no later sync would report it to a QRESYNC client.
             if newest <= known.modseq && version.entries.len() == info.messages as usize && self.latest().is_none() {
                 return Ok(version);
             }
@@ -226,7 +226,7 @@ impl SharedList {
         }
     }
 
-    /// Reads several parts at a time. UIDs below `uid_next` are given already, so only the last part can grow.
+    /// Loads several UID ranges concurrently. UIDs below `uid_next` are already assigned, so only the last range can grow.
     async fn load_parts(&self, account: &Account, uid_next: u64) -> Result<(MessageList, ModSeq), StoreError> {
         let parts = stream::iter(parts(uid_next)).map(|(from, to)| self.load_part(account, from, to));
         let mut parts = parts.buffered(LOADS_AT_ONCE);

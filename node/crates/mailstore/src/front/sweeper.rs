@@ -1,5 +1,5 @@
-//! Background work of the groups that this node leads: what log time has made due is done by `Sweep` commands.
-//! Each turn also drops the old header fields that this node keeps.
+//! Background cleanup of the groups that this node leads: proposes `Sweep` commands for work that is due. Each round also expires
+//! old entries of this node's header field cache.
 
 use mail_model::GroupId;
 use replication::Token;
@@ -15,7 +15,7 @@ pub struct Sweeper {
 }
 
 impl Sweeper {
-    /// For the groups that this node leads at each time.
+    /// Covers whichever groups this node currently leads.
     #[must_use]
     pub fn new(store: Mailstore) -> Self {
         Self { store }
@@ -32,11 +32,11 @@ impl Sweeper {
         }
     }
 
-    /// One turn over all groups that this node leads.
+    /// Runs one round over all groups that this node leads.
     async fn turn(&self, now_ms: u64) {
         for group in self.store.led_groups() {
             if let Err(error) = self.sweep(group, now_ms).await {
-                tracing::debug!(%group, %error, "sweep is put off to the next turn");
+                tracing::debug!(%group, %error, "sweep failed, will retry");
             }
         }
     }

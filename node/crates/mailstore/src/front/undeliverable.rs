@@ -1,6 +1,6 @@
-//! Keeps, lists, releases and removes the undeliverable mail of a group. `docs/developer/outbound.md` has the states.
+//! Retains, lists, releases and removes the undeliverable mail of a group. `docs/developer/outbound.md` has the states.
 //!
-//! Invariant: every step may be repeated. Released again to the same recipient, a message arrives once.
+//! Invariant: every step is safe to retry. A message that is released twice to the same recipient arrives once.
 //!
 //! Must not know: the policy, and who gets a message that is released.
 
@@ -16,7 +16,7 @@ use crate::record::{Amount, OutboundEnvelope, OutboundName, StoredSender, Undeli
 use crate::state::BodySource;
 
 impl OutboundQueue {
-    /// See [`KeepUndeliverable`]. Returns whether this call has kept anything.
+    /// See [`KeepUndeliverable`]. Returns whether this call retained anything.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -24,7 +24,7 @@ impl OutboundQueue {
         Ok(self.run(KeepUndeliverable(failed)).await?.0)
     }
 
-    /// How much undeliverable mail the group keeps, as the nearest replica has it.
+    /// Returns the amount of undeliverable mail in the group, from the nearest replica.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -35,7 +35,7 @@ impl OutboundQueue {
         }
     }
 
-    /// A page of it, the oldest first, behind `after` if that is given. The last page is empty.
+    /// Returns a page of undeliverable mail, oldest first, starting after `after` if given. The last page is empty.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -46,7 +46,7 @@ impl OutboundQueue {
         }
     }
 
-    /// See [`RemoveUndeliverable`]. Says for each message whether this call has removed any recipient.
+    /// See [`RemoveUndeliverable`]. Returns for each message whether this call removed any recipient.
     ///
     /// # Errors
     /// See [`StoreError`]. Earlier messages may be removed.
@@ -58,7 +58,7 @@ impl OutboundQueue {
         Ok(removed)
     }
 
-    /// Places an undeliverable message in the inbox of an account, whatever its quota.
+    /// Delivers an undeliverable message to an account's INBOX, ignoring its quota.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -67,7 +67,7 @@ impl OutboundQueue {
         self.store.place_undeliverable(self, message, key, to).await
     }
 
-    /// Queues an undeliverable message again, under a new id. It costs no allowance.
+    /// Queues an undeliverable message again, under a new id. It does not count against a rate limit.
     ///
     /// # Errors
     /// See [`StoreError`].

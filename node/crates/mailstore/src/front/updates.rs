@@ -1,11 +1,12 @@
-//! What a sync has to tell a client. A message takes a few bits here, since a change to all of them reaches every session at once.
+//! The updates that a sync reports to a client. Each message takes only a few bits, because a change to all messages reaches
+//! every session at once.
 
 use mail_model::{ModSeq, SeqNum, Uid};
 
 use super::MessageList;
 use super::resync::modseq_in;
 
-/// What a client is to be told, in this order.
+/// One update for a client. Updates are reported in the order of the variants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Update {
     /// `EXPUNGE`: this number is gone, higher ones are one less from here on.
@@ -20,7 +21,7 @@ pub enum Update {
     Flags(SeqNum),
 }
 
-/// See the module.
+/// The updates of one sync, in compact form.
 #[derive(Debug, Default)]
 pub struct Updates {
     /// Positions before the sync.
@@ -32,7 +33,7 @@ pub struct Updates {
     pub(super) flags: Positions,
     /// The list before the sync, if messages have left it.
     pub(super) before: Option<MessageList>,
-    /// Of the messages at `flags`, if the view tells modseqs.
+    /// The modseqs of the messages at `flags`, if the view reports modseqs.
     pub(super) modseqs: Vec<(Uid, ModSeq)>,
 }
 
@@ -49,7 +50,8 @@ impl Updates {
         modseq_in(&self.modseqs, uid)
     }
 
-    /// In the order of telling. Expunges go from the highest number to the lowest, so that none changes the number of the next.
+    /// Iterates in reporting order. Expunges go from the highest number to the lowest, so that none changes the number of the
+    /// next.
     pub fn iter(&self) -> impl Iterator<Item = Update> + Send {
         let expunged = self.expunged.numbers().rev().map(Update::Expunged);
         expunged
@@ -60,7 +62,7 @@ impl Updates {
     }
 }
 
-/// Ascending positions, as pairs of a first position and a bit for each one from there on.
+/// Ascending positions, as pairs of a start position and a bitmap of offsets from it.
 #[derive(Debug, Default)]
 pub(super) struct Positions(Vec<(usize, u64)>);
 

@@ -1,4 +1,4 @@
-//! What many accounts of one group hold. It costs one ReadIndex for all of them, and two rows for each.
+//! The storage usage of many accounts of one group. Costs one ReadIndex in total, and two rows per account.
 
 use futures::{StreamExt, TryStreamExt};
 use mail_model::{AccountId, GroupId};
@@ -9,24 +9,24 @@ use crate::query::{GetAccount, GetDeletedTotal, Quota};
 use crate::record::Amount;
 use crate::rejection::Rejection;
 
-/// What one account takes of the disks.
+/// The storage usage of one account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Usage {
-    /// What it holds and may hold.
+    /// Its usage and quota.
     pub quota: Quota,
-    /// What undelete keeps of it; `None` below level 9.
+    /// Its mail retained for undelete; `None` below level 9.
     pub deleted: Option<Amount>,
 }
 
 impl Mailstore {
-    /// What each account holds and may hold. Leaves out accounts that the group does not have.
+    /// Returns each account's usage and quota. Skips accounts that the group does not have.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn usage(&self, group: GroupId, accounts: Vec<AccountId>) -> Result<Vec<(AccountId, Usage)>, StoreError> {
         let latest = self.client().read_index(group, READ_WITHIN).await?;
         let ask = |account| async move {
-            // A row that is in memory is read without a pause. Sessions on this thread must not wait for all of them.
+            // Reading a cached row never yields. Yield here, so that sessions on this thread need not wait for all accounts.
             tokio::task::yield_now().await;
             let quota = match self.ask(group, latest, GetAccount { account }).await {
                 Ok((quota, _)) => quota,

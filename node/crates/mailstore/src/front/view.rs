@@ -1,9 +1,9 @@
-//! A session's view of a selected mailbox: its messages in the order of UIDs, numbered from 1, as the client has been
-//! told (RFC 3501, section 7.4.1).
+//! A session's view of a selected mailbox: its messages in UID order, numbered from 1, as reported to the client (RFC 3501,
+//! section 7.4.1).
 //!
 //! Invariants
-//! - Sequence numbers change only in [`MailboxView::sync`], and by removals only when it may tell them.
-//! - `entries` ascend by UID. An expunge that may not be told yet is held back; its message stays in the view (M11).
+//! - Sequence numbers change only in [`MailboxView::sync`]. Removals change them only when the sync may report expunges.
+//! - `entries` ascend by UID. An expunge that may not be reported yet is held back; its message stays in the view (M11).
 //! - `synced.known` only grows: every change up to it is in the view or held back.
 //! - A message is recent in at most one view of the cluster that was opened with [`SelectMode::ReadWrite`] (M8).
 //! - `entries` is a version of the node's [shared list](super::shared_list). A view has chunks of its own only while it holds
@@ -27,22 +27,22 @@ use crate::rejection::Rejection;
 /// SELECT or EXAMINE.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SelectMode {
-    /// SELECT: takes `\Recent`.
+    /// SELECT: claims `\Recent`.
     ReadWrite,
-    /// EXAMINE: shows `\Recent` without taking it.
+    /// EXAMINE: shows `\Recent` without claiming it.
     ReadOnly,
 }
 
-/// Whether a sync may tell of expunges: not during FETCH, STORE and SEARCH (RFC 3501, section 7.4.1).
+/// Whether a sync may report expunges: not during FETCH, STORE and SEARCH (RFC 3501, section 7.4.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expunges {
-    /// They may be told.
+    /// Report them.
     Tell,
-    /// They are kept for later.
+    /// Hold them back for a later sync.
     HoldBack,
 }
 
-/// See the module.
+/// One session's view of a selected mailbox.
 pub struct MailboxView {
     account: Account,
     mode: SelectMode,
@@ -52,13 +52,13 @@ pub struct MailboxView {
     synced: Version,
     /// What the client knows.
     entries: MessageList,
-    /// Whether the client knows `\Recent`. If not, the view leaves it to others.
+    /// Whether the client supports `\Recent`. If not, the view leaves it to other sessions.
     knows_recent: bool,
     /// UIDs that are recent here, ascending; some may not be shown yet.
     recent: Vec<Range<u64>>,
     /// Every change up to here is in `entries`.
     shown: ModSeq,
-    /// One above the highest UID that was given before the opening, or was in `entries` since.
+    /// One above the highest UID that was assigned before the view opened, or has been in `entries` since.
     uid_next: u64,
     tells_modseqs: bool,
 }
@@ -72,7 +72,7 @@ impl Account {
         self.open_view(mailbox.into(), mode, true).await
     }
 
-    /// The same for a client of IMAP4rev2: no message is recent in the view, and it takes `\Recent` from nobody.
+    /// Like [`Account::select`], for an IMAP4rev2 client: the view neither shows nor claims `\Recent`.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -117,7 +117,7 @@ impl Account {
         if view.known() > view.selected.info.highest_modseq {
             // The mailbox has changed meanwhile, and may have new keywords and messages.
             view.selected = self.mailbox(mailbox, Freshness::Seen).await?;
-            // The row may be newer than the list by now, and UIDNEXT must pass no message that the view lacks.
+            // The row may be newer than the list by now, and UIDNEXT must not skip a message that the view lacks.
             view.selected.info.uid_next = view.uid_next;
             let uids = view.selected.info.first_recent.max(uid_next)..uid_end(&view.entries);
             view.mark_recent(self.claim_recent(mailbox, claiming, uids).await);
@@ -126,8 +126,8 @@ impl Account {
         Ok(view)
     }
 
-    /// Which of some UIDs are recent in a session. Without an answer in time none is: they stay recent for another
-    /// session. The same holds without a `mode`.
+    /// Determines which of `uids` are recent in a session. After a timeout, or without a `mode`, none are: they stay recent for
+    /// another session.
     async fn claim_recent(
         &self,
         mailbox: MailboxId,
@@ -156,7 +156,7 @@ impl Account {
                 Some(claimed)
             }
             Err(error) => {
-                tracing::debug!(%group, %error, "recent messages are left to another session");
+                tracing::debug!(%group, %error, "failed to claim recent messages, leaving them to another session");
                 None
             }
         }
@@ -244,7 +244,7 @@ impl MailboxView {
         self.entries.position(uid).and_then(seq_at)
     }
 
-    /// Whether the message is expunged already, though the client was not told.
+    /// Whether the message is expunged but not yet reported to the client.
     #[must_use]
     pub fn is_held_back(&self, uid: Uid) -> bool {
         let live = &self.synced.entries;
@@ -263,7 +263,7 @@ impl MailboxView {
         self.shown
     }
 
-    /// UIDNEXT; 2^32 when all are given. It passes no message that the view has yet to show.
+    /// UIDNEXT; 2^32 when all UIDs are used. It never skips a message that the view has yet to show.
     #[must_use]
     pub fn uid_next(&self) -> u64 {
         self.uid_next
@@ -274,24 +274,24 @@ impl MailboxView {
         (self.knows_recent, self.recent) = (false, Vec::new());
     }
 
-    /// How the view comes by `\Recent`; `None` if it never does.
+    /// The mode in which the view obtains `\Recent`; `None` if it never does.
     pub(super) fn claiming(&self) -> Option<SelectMode> {
         self.knows_recent.then_some(self.mode)
     }
 
-    /// From now on a sync also reads the modseqs of messages with other flags.
+    /// Makes later syncs also read the modseqs of messages whose flags changed.
     pub fn tell_modseqs(&mut self) {
         self.tells_modseqs = true;
     }
 
-    /// Brings the view up to date and says what to tell the client.
+    /// Brings the view up to date and returns the updates for the client.
     ///
     /// # Errors
-    /// See [`StoreError`]; the view is as it was, and can be synced again. `NoSuchMailbox` when it was deleted.
+    /// See [`StoreError`]. The view is unchanged and can be synced again. `NoSuchMailbox` if the mailbox was deleted.
     pub async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, StoreError> {
         let (account, mailbox) = (&self.account, self.mailbox());
         let news = self.list.refresh(account, freshness).await?;
-        // Boxed, so that an idle session does not hold the room for it.
+        // Boxed, so that it does not enlarge the future of an idle session.
         let modseqs = if self.tells_modseqs {
             Box::pin(self.modseqs_in(&news.version)).await?
         } else {
@@ -320,7 +320,7 @@ impl MailboxView {
         Ok(updates)
     }
 
-    /// The modseqs of the messages that have other flags in `newer`.
+    /// The modseqs of the messages whose flags differ in `newer`.
     async fn modseqs_in(&self, newer: &Version) -> Result<Vec<(Uid, ModSeq)>, StoreError> {
         let known = newer.known.modseq;
         let changed = self
@@ -350,12 +350,12 @@ impl MailboxView {
         }
     }
 
-    /// Leaves the list to the next view of its mailbox.
+    /// Caches the list for the next view of its mailbox.
     fn keep(&self) {
         self.account.store().keep_list(self.account.id(), &self.list);
     }
 
-    /// Takes over as much of `synced` as the client may be told.
+    /// Applies those changes of `synced` that may be reported to the client.
     fn show_synced(&mut self, claimed: Option<ClaimedRecent>, expunges: Expunges) -> Updates {
         let mut updates = Updates::default();
         let (shown, live) = (&self.entries, &self.synced.entries);

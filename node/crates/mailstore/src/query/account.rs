@@ -1,4 +1,4 @@
-//! GetAccount: that an account is here, and how much it holds.
+//! GetAccount: checks that an account exists in this group, and reads its usage.
 
 use mail_model::{AccountId, Level, ModSeq};
 use minicbor::{Decode, Encode};
@@ -10,18 +10,18 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::{INBOX, account_row, check_counts, mailbox_row};
 
-/// See the module.
+/// Reads an account's usage and quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetAccount {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
 
-/// What an account holds and may hold.
+/// An account's usage and quota.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Quota {
-    /// Bytes that it may hold; `None` for any number.
+    /// The quota in bytes; `None` for no limit.
     #[n(0)]
     pub quota_bytes: Option<u64>,
     /// Bytes that it holds, as the quota counts them.
@@ -33,10 +33,10 @@ pub struct Quota {
     /// The last change.
     #[n(3)]
     pub modseq: ModSeq,
-    /// Deliveries that were the same message sent again.
+    /// Deliveries that were suppressed as duplicates.
     #[n(4)]
     pub suppressed: u64,
-    /// Whether INBOX or the account has as many messages as it may. `None` below level 3, which has no such bounds.
+    /// Whether INBOX or the account has reached its message count limit. `None` below level 3, which has no such limits.
     #[n(5)]
     pub has_most_messages: Option<bool>,
 }
@@ -48,7 +48,7 @@ impl Quota {
         self.has_most_messages != Some(true) && self.fits_bytes(bytes)
     }
 
-    /// The bytes that the quota would count for `more`, if the account has no room for them.
+    /// Returns the bytes that the quota would charge for `more`, if they exceed the free quota.
     #[must_use]
     pub fn lacks_room_for(&self, more: Amount) -> Option<u64> {
         let least = (self.messages + more.messages) * CHARGED_BYTES_MIN;
@@ -60,7 +60,7 @@ impl Quota {
     /// Checks that `more` may be appended to a mailbox that has `in_mailbox` messages.
     ///
     /// # Errors
-    /// The limit that it would pass.
+    /// The limit that would be exceeded.
     pub(crate) fn check_append(&self, in_mailbox: u32, more: Amount) -> Result<(), Rejection> {
         if !self.fits_bytes(more.bytes) {
             return Err(Rejection::OverQuota);

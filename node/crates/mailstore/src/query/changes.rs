@@ -1,4 +1,4 @@
-//! GetChanges: what happened in a mailbox since a modseq: messages that are new or have other flags, and expunged ones.
+//! GetChanges: the new, changed and expunged messages of a mailbox since a modseq.
 
 use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
 use minicbor::{Decode, Encode};
@@ -11,7 +11,7 @@ use crate::record::HotRow;
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{EXPUNGED, hot_row, mailbox_row};
 
-/// A place in the order of changes of a mailbox: everything up to it is known.
+/// A position in a mailbox's change history. All changes up to it are known.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub struct Position {
     /// The modseq.
@@ -30,16 +30,16 @@ impl Position {
     }
 }
 
-/// See the module.
+/// Reads one page of a mailbox's changes.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetChanges {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// What is known already.
+    /// The caller's current position.
     #[n(2)]
     pub since: Position,
 }
@@ -52,16 +52,16 @@ pub struct Changes {
     /// Expunged UIDs in the order of their changes.
     #[n(1)]
     pub vanished: Vec<Uid>,
-    /// What is known now.
+    /// The position after this page.
     #[n(2)]
     pub through: Position,
     /// There may be more.
     #[n(3)]
     pub more: bool,
-    /// Keywords that the mailbox knows.
+    /// The number of keywords in the mailbox.
     #[n(4)]
     pub keywords: u32,
-    /// Expunges up to here may be forgotten: whoever knows less has to read the whole mailbox anew.
+    /// Expunges up to here may be forgotten. A caller at an earlier position must reload the whole mailbox.
     #[n(5)]
     pub tombstone_floor: ModSeq,
     /// See [`crate::query::MailboxInfo::first_recent`].
@@ -84,10 +84,10 @@ impl Changes {
         known < Position::after(self.tombstone_floor)
     }
 
-    /// Messages that are new or have other flags.
+    /// Messages that are new or have changed flags.
     ///
     /// # Errors
-    /// When a row is not one.
+    /// If a row is malformed.
     pub fn changed(&self) -> Result<Vec<(Uid, HotRow)>, CodecError> {
         let rows = self.changed.iter();
         rows.map(|packed| Ok((packed.uid, HotRow::from_bytes(&packed.row)?)))
@@ -107,7 +107,7 @@ impl GroupQuery for GetChanges {
             None => (ModSeq(self.since.modseq.0.saturating_add(1)), 0),
         };
         let latest = Position::after(row.highest_modseq);
-        // Mostly nothing has happened, and the rows that say so are in memory: a scan would go to the disk's threads.
+        // Usually nothing has changed, and cached rows show that. A scan would go to the disk threads.
         let found = if self.since < latest {
             rows.rows(&key::changes(account, mailbox, modseq, uid), PAGE_ROWS)?
         } else {

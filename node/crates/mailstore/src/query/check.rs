@@ -19,10 +19,10 @@ use crate::state::{
     keywords_row, metadata_row, remains_row, restored_sum,
 };
 
-/// See the module.
+/// Checks the consistency of one account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CheckAccount {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -30,16 +30,16 @@ pub struct CheckAccount {
 /// What the check found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct CheckReport {
-    /// Mailboxes looked at.
+    /// Mailboxes checked.
     #[n(0)]
     pub mailboxes: u32,
-    /// Messages looked at.
+    /// Messages checked.
     #[n(1)]
     pub messages: u64,
-    /// What is wrong, in words; empty when all is well.
+    /// Descriptions of the inconsistencies; empty if there are none.
     #[n(2)]
     pub findings: Vec<String>,
-    /// References that the account holds: (body, how many). The sum over the accounts of a group is what its bodies say.
+    /// The account's references as (body, count). Summed over a group's accounts, they equal the bodies' reference counts.
     #[n(3)]
     pub references: Vec<(u64, u32)>,
 }
@@ -123,22 +123,22 @@ impl<R: Rows> Check<'_, R> {
             )
         });
         let named = full_names(all);
-        report.expect(named.len() == all.len(), || "a mailbox lies below none".to_owned());
+        report.expect(named.len() == all.len(), || "a mailbox has a broken chain of parents".to_owned());
         let mut seen = BTreeSet::new();
         for row in all.values() {
             let name_key = key::name(self.account, row.parent, &row.leaf);
             let named: Option<MailboxId> = self.rows.row("name row", &name_key)?;
             report.expect(named == Some(row.id), || {
-                format!("mailbox {} is not under its name", row.id)
+                format!("mailbox {} is missing from the name index", row.id)
             });
             report.expect(row.id != TOP && row.id <= account.mailbox_id, || {
-                format!("mailbox {} has an id that was not given", row.id)
+                format!("mailbox {} has an id that was never assigned", row.id)
             });
             report.expect(seen.insert(row.uid_validity), || {
                 format!("mailbox {} shares its UIDVALIDITY", row.id)
             });
             report.expect(row.uid_validity.get() <= account.uid_validity, || {
-                format!("mailbox {} has a UIDVALIDITY that was not given", row.id)
+                format!("mailbox {} has a UIDVALIDITY that was never assigned", row.id)
             });
         }
         let names = self.rows.rows(&key::names(self.account), usize::MAX)?.len();
@@ -208,7 +208,7 @@ impl<R: Rows> Check<'_, R> {
             format!("mailbox {mailbox}: recent beyond UIDNEXT")
         });
         report.expect(row.uid_next <= row.next_uid(), || {
-            format!("mailbox {mailbox} would give a UID below UIDNEXT")
+            format!("mailbox {mailbox} would assign a UID below UIDNEXT")
         });
         report.expect(row.highest_modseq <= account.modseq, || {
             format!("mailbox {mailbox} has a modseq beyond its account's")
@@ -244,7 +244,7 @@ impl<R: Rows> Check<'_, R> {
         report.expect(hot.keywords.iter().all(|number| number < keywords), || {
             format!("{} has a keyword that its mailbox does not know", name())
         });
-        report.expect(uidl_known, || format!("{} is not under its UIDL", name()));
+        report.expect(uidl_known, || format!("{} is missing from the UIDL index", name()));
         let size = cold
             .as_ref()
             .zip(body)
@@ -263,7 +263,7 @@ impl<R: Rows> Check<'_, R> {
         }
         let report = &mut self.report;
         report.expect(!live, || {
-            format!("message {uid} of mailbox {} is there and expunged", row.id)
+            format!("message {uid} of mailbox {} is both live and expunged", row.id)
         });
         report.expect(u64::from(uid.get()) < row.uid_next, || {
             format!("tombstone {uid} of mailbox {} is beyond UIDNEXT", row.id)
@@ -283,7 +283,7 @@ impl<R: Rows> Check<'_, R> {
             found.insert((modseq, uid, what == EXPUNGED));
         }
         self.report.expect(found == *expected, || {
-            format!("the changes of mailbox {mailbox} are not its messages'")
+            format!("the changes of mailbox {mailbox} do not match its messages")
         });
         Ok(())
     }
@@ -350,7 +350,7 @@ impl<R: Rows> Check<'_, R> {
             });
             report.expect(is_in_reach, || format!("deletion {modseq} would be kept for ever"));
             report.expect(!row.is_of_mailbox || !all.contains_key(&row.place.mailbox), || {
-                format!("mailbox {} is there and deleted", row.place.mailbox)
+                format!("mailbox {} is both live and deleted", row.place.mailbox)
             });
             (mail, deletions) = (mail.plus(found), deletions.plus(row.own_amount()));
         }

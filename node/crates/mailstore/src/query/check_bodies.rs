@@ -1,9 +1,9 @@
-//! CheckBodies: whether every body of a group has as many references as rows refer to it, whoever's they are, every
-//! piece its body, and every message its account. What no account can see by itself: what nobody needs any more and that stays
-//! for ever. It holds at each instant, also while an account is being erased.
+//! CheckBodies: checks that each body's reference count matches the rows that refer to it across all accounts, that each piece
+//! has a body, and that each message has an account. It finds leaks that no per-account check can see. The conditions hold at all
+//! times, even while an account is being erased.
 //!
-//! Reads all rows of the group in one view, table by table, a page at a time. What is kept meanwhile is eight bytes for
-//! each reference and each piece.
+//! Reads all rows of the group in one view, table by table, a page at a time. Uses eight bytes of memory for each reference and
+//! each piece.
 
 use mail_model::{AccountId, Level, LogIndex};
 use minicbor::{Decode, Encode};
@@ -20,20 +20,20 @@ use crate::record::{
 use crate::rows::{Failure, Row, Rows, missing};
 use crate::state::{deleted_hot_row, due_row, outbound_summary, undeliverable_total};
 
-/// See the module.
+/// Checks the consistency of all bodies of a group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CheckBodies {}
 
 /// What the check found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct BodiesReport {
-    /// Bodies looked at.
+    /// Bodies checked.
     #[n(0)]
     pub bodies: u64,
     /// Rows that refer to them.
     #[n(1)]
     pub references: u64,
-    /// What is wrong, in words; empty when all is well.
+    /// Descriptions of the inconsistencies; empty if there are none.
     #[n(2)]
     pub findings: Vec<String>,
 }
@@ -60,8 +60,8 @@ impl GroupQuery for CheckBodies {
     }
 }
 
-/// The bodies that rows refer to, one entry per reference. Every table whose rows do has its function below, and its line
-/// in [`CheckBodies::run`].
+/// The bodies that rows refer to, one entry per reference. Every table with such references needs a function below and a line in
+/// [`CheckBodies::run`].
 #[derive(Default)]
 struct Held(Vec<LogIndex>);
 
@@ -76,7 +76,7 @@ impl Held {
     }
 }
 
-/// A message belongs to an account that is there, or is being erased.
+/// A message's account must exist or be in the process of erasure.
 fn add_messages(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut seen = None;
     each(rows, key::all_hots(), |row_key, row| {
@@ -109,7 +109,7 @@ fn add_tombstones(rows: &impl Rows, held: &mut Held) -> Result<(), Failure> {
     })
 }
 
-/// An expunged message that undelete keeps holds its body, and belongs to a deletion. So does each age row.
+/// An expunged message that is retained for undelete holds its body. It must belong to a deletion, and so must each age row.
 fn add_deleted(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut seen = None;
     each(rows, key::all_deleted_messages(), |row_key, row| {
@@ -132,7 +132,7 @@ fn add_deleted(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> 
     })
 }
 
-/// A queued delivery holds its body, and is due some time.
+/// A queued delivery holds its body, and must have a due row.
 fn add_queued(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut deliveries, mut due) = (0_u64, 0_u64);
     each(rows, key::all_queued(), |row_key, row| {
@@ -155,7 +155,7 @@ fn add_queued(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> R
     Ok(())
 }
 
-/// A message for other sites holds its body. Its rows stand in their lanes, and the summary counts them.
+/// An outbound message holds its body. Its rows must be in their lanes and counted in the summary.
 fn add_outbound(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut of_messages, mut in_lanes, mut found) = (0, 0, OutboundSummary::default());
     each(rows, key::outbound_messages(), |_, message| {
@@ -215,7 +215,7 @@ fn add_undeliverable(rows: &impl Rows, held: &mut Held, report: &mut BodiesRepor
     Ok(())
 }
 
-/// The sender behind a short SRS address expires some time.
+/// The sender behind a short SRS address must have an expiry.
 fn check_stored_senders(rows: &impl Rows, report: &mut BodiesReport) -> Result<(), Failure> {
     each(rows, key::stored_senders(), |row_key, row| {
         let token = key::stored_sender_of(row_key).ok_or_else(|| missing("token of a stored sender"))?;
@@ -253,7 +253,7 @@ fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport
     Ok(pieces)
 }
 
-/// Of an upload every piece has a row of its own, since nobody knows yet which is the first of a body.
+/// Every piece of an upload has its own row, because the upload is not yet a body with a first piece.
 fn add_uploaded(rows: &impl Rows, pieces: &mut Vec<LogIndex>) -> Result<(), Failure> {
     each(rows, key::all_upload_pieces(), |_, row| {
         let uploaded: UploadPieceRow = codec::open("upload piece row", row)?;
@@ -281,7 +281,7 @@ fn compare_pieces(rows: &impl Rows, pieces: Vec<LogIndex>, report: &mut BodiesRe
 }
 
 impl BodiesReport {
-    /// Tells of references to bodies before `body`, which are not there, and returns those from it on.
+    /// Reports the references below `body` as dangling, and returns the remaining ones.
     fn without_body<'h>(&mut self, held: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
         let (before, from) = held.split_at(held.partition_point(|of| *of < body));
         for same in before.chunk_by(|one, other| one == other) {
@@ -297,7 +297,7 @@ impl BodiesReport {
     }
 }
 
-/// All rows of a table.
+/// Visits all rows of a range, a page at a time.
 fn each<R: Rows>(
     rows: &R,
     mut range: KeyRange,

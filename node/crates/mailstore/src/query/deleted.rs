@@ -1,5 +1,5 @@
-//! What undelete keeps (DESIGN M15): the messages of an account, their sum, the structures of their bodies, and the age of the
-//! oldest in a group.
+//! Queries on mail retained for undelete (DESIGN M15): an account's messages, their total, the structures of their bodies, and
+//! the age of the oldest in a group.
 
 use mail_model::{AccountId, Level, LogIndex, ModSeq, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
@@ -13,10 +13,10 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::{Deletion, account_row, deleted_total};
 
-/// A page of what an account keeps, the oldest deletion first.
+/// Reads a page of an account's deleted mail, oldest deletion first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDeleted {
-    /// Whose mail.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The first deletion, and the first UID within it.
@@ -27,7 +27,7 @@ pub struct GetDeleted {
 /// At most [`PAGE_ROWS`] messages of at most [`DELETIONS_PER_PAGE`] deletions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedPage {
-    /// The last one may go on in the next page.
+    /// The last one may continue on the next page.
     #[n(0)]
     pub parts: Vec<DeletedPart>,
     /// Where the next page begins, if there may be more.
@@ -38,13 +38,13 @@ pub struct DeletedPage {
 /// Messages that one command has deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedPart {
-    /// The change that did it.
+    /// The modseq of the deletion.
     #[n(0)]
     pub deletion: ModSeq,
     /// Its log time, in milliseconds since 1970.
     #[n(1)]
     pub deleted_ms: u64,
-    /// Where they were.
+    /// Their former mailbox.
     #[n(2)]
     pub place: MailboxPlace,
     /// The mailbox itself was deleted.
@@ -55,7 +55,7 @@ pub struct DeletedPart {
     pub messages: Vec<DeletedMessage>,
 }
 
-/// One kept message.
+/// One message that is retained for undelete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedMessage {
     /// The UID that it had.
@@ -120,10 +120,10 @@ fn described((uid, hot): (Uid, HotRow)) -> DeletedMessage {
     }
 }
 
-/// How much an account keeps.
+/// Reads the total of an account's retained deleted mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDeletedTotal {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -136,7 +136,7 @@ impl GroupQuery for GetDeletedTotal {
     }
 }
 
-/// When the oldest mail that the group keeps was deleted, in milliseconds since 1970.
+/// Reads the deletion time of the group's oldest retained mail, in milliseconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetOldestDeleted {}
 

@@ -1,5 +1,5 @@
-//! GetDetails: what is known of some messages, as much of it as is asked for: structure, and what leads to their octets.
-//! Expunged ones too, while their bodies are kept (DESIGN M11).
+//! GetDetails: the rows of some messages, optionally with their structure and with the data needed to read their bytes. Includes
+//! expunged messages while their bodies are retained (DESIGN M11).
 
 use std::sync::Arc;
 
@@ -18,13 +18,13 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{kept_rows, mailbox_row};
 
-/// See the module.
+/// Reads the details of some messages.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDetails {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
     /// Which messages, at most [`DETAILS_PER_QUERY`]. A page may end before the last of them.
@@ -33,18 +33,18 @@ pub struct GetDetails {
     /// Whether the structure is wanted.
     #[n(3)]
     pub structure: bool,
-    /// Whether a [`Summary`] will do. A node that does not know this field answers with everything.
+    /// Whether a [`Summary`] is enough. A node that does not know this field answers with everything.
     #[n(4)]
     #[cbor(default)]
     pub brief: bool,
 }
 
-/// What is known of one message without what leads to its octets.
+/// A message's details, without the data needed to read its bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
     /// Its UID.
     pub uid: Uid,
-    /// It is expunged, and still kept.
+    /// It is expunged, but still retained.
     pub expunged: bool,
     /// Flags, dates and sizes.
     pub hot: HotRow,
@@ -61,11 +61,11 @@ pub struct Details {
     pub cold: ColdRow,
     /// Pieces and checksum.
     pub body: BodyRow,
-    /// What changes in the pieces on their way out, if this is the downgraded form.
+    /// Edits to apply to the pieces when reading, if this is the downgraded form.
     pub(crate) edits: Option<Arc<Edits>>,
 }
 
-/// The same as its rows are stored: whoever asked reads them, and nobody on the way. Those that were not asked for are empty.
+/// A message's details as encoded rows, which only the requester decodes. Rows that were not requested are empty.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DetailRows {
     #[n(0)]
@@ -83,10 +83,10 @@ pub struct DetailRows {
 }
 
 impl DetailRows {
-    /// Reads all of them.
+    /// Decodes all rows.
     ///
     /// # Errors
-    /// When one is not what it should be.
+    /// If a row is malformed.
     pub fn details(&self) -> Result<Details, CodecError> {
         Ok(Details {
             summary: self.summary()?,
@@ -96,10 +96,10 @@ impl DetailRows {
         })
     }
 
-    /// Reads those of a summary.
+    /// Decodes the rows of a summary.
     ///
     /// # Errors
-    /// When one is not what it should be.
+    /// If a row is malformed.
     pub fn summary(&self) -> Result<Summary, CodecError> {
         let has_structure = !self.structure.is_empty();
         Ok(Summary {
@@ -117,7 +117,7 @@ impl DetailRows {
     }
 }
 
-/// Octets as one string of them.
+/// Encodes `Bytes` as a CBOR byte string.
 mod octets {
     use bytes::Bytes;
     use minicbor::decode::{Decoder, Error};
@@ -137,8 +137,8 @@ mod octets {
 }
 
 impl GroupQuery for GetDetails {
-    /// In the order asked for; messages that are gone are left out, and so is what did not fit: `None` at the end says
-    /// that the page ended early.
+    /// In the requested order, without messages that are gone. A final `None` means that the page ended early and the rest did
+    /// not fit.
     type Reply = Vec<Option<DetailRows>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
@@ -205,7 +205,7 @@ impl GetDetails {
     }
 }
 
-/// Rows that mostly stand side by side; in the place of each nothing, where they are not wanted.
+/// Reads rows that are mostly adjacent. Returns empty values if they are not `wanted`.
 fn read(
     rows: &impl Rows,
     wanted: bool,

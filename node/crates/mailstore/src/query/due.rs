@@ -1,4 +1,4 @@
-//! GetDue: when the next thing becomes due, so that a group at rest is not swept for nothing.
+//! GetDue: checks for due work, so that an idle group is not swept needlessly.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};

@@ -13,13 +13,13 @@ use crate::record::{HOT_ROW_BYTES_MAX, HOT_ROW_BYTES_MIN, HotRow};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::mailbox_row;
 
-/// See the module.
+/// Reads one page of hot rows.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetHotPage {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
     /// The lowest UID.
@@ -39,25 +39,25 @@ pub struct HotPage {
     /// How many messages there are.
     #[n(2)]
     pub len: u32,
-    /// The rows, ascending by UID, each behind its UID (4 bytes, little-endian) and its length (1 byte): a mailbox has
-    /// many, and each is looked at once.
+    /// The rows, ascending by UID, each preceded by its UID (4 bytes, little-endian) and its length (1 byte). They are packed
+    /// because a mailbox has many and each is read once.
     #[cbor(n(3), with = "minicbor::bytes")]
     packed: Vec<u8>,
 }
 
-/// A row of a message without keywords, with what stands before it.
+/// The packed size of a row without keywords, including its UID and length.
 const PACKED_ROW_BYTES: usize = 4 + 1 + HOT_ROW_BYTES_MIN;
 
 const _: () = assert!(HOT_ROW_BYTES_MAX <= u8::MAX as usize, "a length has one byte");
 
 impl HotPage {
-    /// The messages of the page; an error when a row is not one.
+    /// Iterates over the messages of the page. Yields an error for a malformed row.
     pub fn messages(&self) -> impl Iterator<Item = Result<(Uid, HotRow), CodecError>> + '_ {
         let mut rest = self.packed.as_slice();
         std::iter::from_fn(move || {
             let packed = Some(rest).filter(|rest| !rest.is_empty())?;
             let message = unpack(packed);
-            // Behind what cannot be read there is nothing.
+            // Iteration ends after a malformed row.
             rest = message.as_ref().map_or(&[], |(_, _, rest)| *rest);
             Some(message.map(|(uid, row, _)| (uid, row)))
         })
@@ -65,7 +65,7 @@ impl HotPage {
 }
 
 fn unpack(packed: &[u8]) -> Result<(Uid, HotRow, &[u8]), CodecError> {
-    let cut = || CodecError::new("page of hot rows", "it is cut short");
+    let cut = || CodecError::new("page of hot rows", "it is truncated");
     let (uid, rest) = packed.split_first_chunk().ok_or_else(cut)?;
     let (len, rest) = rest.split_first().ok_or_else(cut)?;
     let (row, rest) = rest.split_at_checked(usize::from(*len)).ok_or_else(cut)?;

@@ -1,4 +1,4 @@
-//! ListMailboxes: all mailboxes and subscriptions of an account; patterns are the session's business.
+//! ListMailboxes: all mailboxes and subscriptions of an account. The session does the pattern matching.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,15 +12,15 @@ use crate::record::{MailboxRow, Restored};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{TOP, account_row, all_mailboxes, full_names, holders, use_of};
 
-/// See the module.
+/// Lists an account's mailboxes and subscriptions.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListMailboxes {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
 
-/// See the module.
+/// All mailboxes and subscriptions of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct MailboxList {
     /// Ordered by name, INBOX first.
@@ -29,7 +29,7 @@ pub struct MailboxList {
     /// Subscribed names in order, whether or not there is a mailbox.
     #[n(1)]
     pub subscriptions: Vec<String>,
-    /// Mailboxes that others lie below: `\HasChildren`. SELECT does not ask for them, which would take a scan.
+    /// Mailboxes with children: `\HasChildren`. SELECT does not query this, because it would take a scan.
     #[n(2)]
     pub parents: BTreeSet<MailboxId>,
     /// The mailbox of each special use, from level 3 on. [`MailboxList::uses_of`] answers at every level.
@@ -54,14 +54,14 @@ impl MailboxList {
         top.restored.is_some().then_some(top)
     }
 
-    /// The first level of a name, if wildcards have to pass over it.
+    /// The top level of a name, if it is a restored mailbox that wildcards must skip.
     #[must_use]
     pub fn hidden_top(&self, name: &str) -> Option<&str> {
         let top = self.restored_top(name)?;
         (!top.restored?.is_shown).then_some(&top.name)
     }
 
-    /// The mailboxes that are no restored ones.
+    /// All mailboxes except restored ones.
     pub fn ordinary(&self) -> impl Iterator<Item = &MailboxInfo> {
         let all = self.mailboxes.iter();
         all.filter(|info| self.restored_top(&info.name).is_none())
@@ -96,7 +96,7 @@ impl MailboxList {
         })
     }
 
-    /// Whether people take a mailbox for one of this use: it has the use or a usual name for it, or lies below such a mailbox.
+    /// Whether users regard a mailbox as having this use: it or an ancestor has the use or a well-known name for it.
     #[must_use]
     pub fn is_taken_for(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
         let is_at_or_above = |other: &&MailboxInfo| {
@@ -113,7 +113,7 @@ impl MailboxList {
     }
 }
 
-/// The place of a name in the list.
+/// The sort key of a name.
 fn rank(name: &str) -> (bool, &str) {
     (name != "INBOX", name)
 }
@@ -136,7 +136,7 @@ pub struct MailboxInfo {
     /// UIDVALIDITY.
     #[n(5)]
     pub uid_validity: UidValidity,
-    /// UIDNEXT; 2^32 when all are given.
+    /// UIDNEXT; 2^32 when all UIDs are used.
     #[n(6)]
     pub uid_next: u64,
     /// MESSAGES.
@@ -154,10 +154,10 @@ pub struct MailboxInfo {
     /// HIGHESTMODSEQ.
     #[n(11)]
     pub highest_modseq: ModSeq,
-    /// Messages from this UID on are recent for whoever comes next.
+    /// Messages from this UID on are recent for the next session.
     #[n(12)]
     pub first_recent: u64,
-    /// It is the top of restored mailboxes.
+    /// Set on the top mailbox of a restored tree.
     #[n(13)]
     pub restored: Option<Restored>,
 }

@@ -1,4 +1,4 @@
-//! GetListing: what LIST says of one name. It reads all mailboxes only for one that may have a special use. From level 9 on.
+//! GetListing: the LIST attributes of one name. It reads all mailboxes only if this one may have a special use. From level 9 on.
 
 use mail_model::{AccountId, Level, MailboxName, SpecialUse};
 use minicbor::{Decode, Encode};
@@ -9,10 +9,10 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::{account_row, find, mailbox_row, uses_of};
 
-/// See the module.
+/// Reads the attributes of one name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetListing {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The name; it need not have a mailbox.
@@ -29,7 +29,7 @@ pub struct Listing {
     /// It only holds other mailboxes.
     #[n(1)]
     pub no_select: bool,
-    /// Mailboxes lie below it.
+    /// It has child mailboxes.
     #[n(2)]
     pub has_children: bool,
     /// Its special uses, ascending.

@@ -10,10 +10,10 @@ use crate::record::{ColdRow, HotRow};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{INBOX, default_uidl, mailbox_row};
 
-/// See the module.
+/// Reads one page of a maildrop.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetMaildrop {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The lowest UID.
@@ -50,7 +50,7 @@ pub struct MaildropItem {
     /// Its UIDL.
     #[n(2)]
     pub uidl: String,
-    /// Its place before all messages without one, if import gave one.
+    /// Its imported position, if any. Such messages sort before all others.
     #[n(3)]
     pub order: Option<u32>,
 }

@@ -10,13 +10,13 @@ use crate::record::EntryValue;
 use crate::rows::{Failure, Rows};
 use crate::state::{account_row, entries, entry_value};
 
-/// Which entries exist. Answers mailbox, name and last change of each, ascending.
+/// Lists entries. Replies with the mailbox, name and last modseq of each, ascending.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListEntries {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Of which mailbox; `None` for all.
+    /// The mailbox; `None` for all.
     #[n(1)]
     pub mailbox: Option<MailboxId>,
 }
@@ -24,13 +24,13 @@ pub struct ListEntries {
 /// The values of some entries, in their order. The answer ends early after [`DETAILS_BYTES`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetEntries {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Of which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// Which ones.
+    /// The entry names.
     #[n(2)]
     pub names: Vec<EntryName>,
 }

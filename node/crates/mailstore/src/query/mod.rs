@@ -49,7 +49,7 @@ use crate::rows::{Failure, Rows};
 
 /// One kind of query.
 pub(crate) trait GroupQuery: Into<AnyQuery> {
-    /// What it answers.
+    /// The reply type.
     type Reply: Encode<()> + for<'b> Decode<'b, ()>;
 
     /// Reads the state.
@@ -71,7 +71,7 @@ macro_rules! queries {
         })*
 
         impl AnyQuery {
-            /// Runs it and returns the sealed answer.
+            /// Runs the query and returns the encoded answer.
             pub(crate) fn run(&self, rows: &impl Rows, level: Level) -> Result<Vec<u8>, Failure> {
                 match self {
                     $(Self::$name(query) => query.run(rows, level).map(|reply| codec::seal(&Answer::Done(reply))),)*

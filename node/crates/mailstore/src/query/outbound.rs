@@ -1,4 +1,4 @@
-//! The outbound queue as its workers and administrators see it.
+//! Queries on the outbound queue, for its workers and administrators.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -42,7 +42,7 @@ impl GroupQuery for GetOutboundSummary {
 /// A page of the queue, the oldest first. The last page is empty.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListOutbound {
-    /// Behind this row, which may be gone.
+    /// Start after this row, which may be gone.
     #[n(0)]
     pub after: Option<OutboundName>,
 }
@@ -79,7 +79,7 @@ pub struct GetOutbound {
 }
 
 impl GroupQuery for GetOutbound {
-    /// One for each of the first names, at least for one; `None` for a row that is gone.
+    /// One item for each of a prefix of the names, at least one; `None` for a row that is gone.
     type Reply = Vec<Option<OutboundEntry>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {

@@ -1,4 +1,4 @@
-//! The queue as its worker and operators see it.
+//! Queries on the delivery queue, for its worker and operators.
 
 use mail_model::{Level, LogIndex};
 use minicbor::{Decode, Encode};
@@ -17,7 +17,7 @@ pub struct GetQueue {
     /// Milliseconds since 1970, by the clock of the node that asks; `u64::MAX` for all.
     #[n(0)]
     pub by_ms: u64,
-    /// Behind this one: its time and name.
+    /// Start after the delivery with this due time and name.
     #[n(1)]
     pub after: Option<(u64, QueueName)>,
 }
@@ -53,7 +53,7 @@ impl GroupQuery for GetQueue {
     }
 }
 
-/// The pieces of a body, of whatever message it is.
+/// Reads the piece list of any body.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetBody {
     /// Which body.

@@ -1,4 +1,4 @@
-//! What a restore asks the group that it writes to, from level 10 on.
+//! Queries that a restore sends to its target group, from level 10 on.
 
 use mail_model::{AccountId, Level, LogIndex};
 use minicbor::{Decode, Encode};
@@ -11,10 +11,10 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::account_row;
 
-/// What an account knows of its restores.
+/// Reads an account's restore state.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetRestores {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }

@@ -30,18 +30,18 @@ impl From<MailboxId> for MailboxRef {
     }
 }
 
-/// See the module.
+/// Reads one mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which one.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxRef,
 }
 
-/// See the module.
+/// A mailbox with its keywords.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Selected {
     /// Names, numbers and counts.

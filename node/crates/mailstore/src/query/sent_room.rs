@@ -1,4 +1,4 @@
-//! HasSentRoom: whether a mailbox takes an APPEND that does not fit the quota. Front nodes ask it from level 4 on.
+//! HasSentRoom: whether a mailbox accepts an APPEND that exceeds the quota. Front nodes ask it from level 4 on.
 
 use mail_model::{AccountId, Level, MailboxId};
 use minicbor::{Decode, Encode};
@@ -8,13 +8,13 @@ use crate::record::Amount;
 use crate::rows::{Failure, Rows};
 use crate::state::{account_row, sent_allowance};
 
-/// See the module.
+/// Checks the over-quota allowance for Sent and Drafts.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct HasSentRoom {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
     /// What the client has announced.

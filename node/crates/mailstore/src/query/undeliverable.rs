@@ -1,4 +1,4 @@
-//! The undeliverable mail that a group keeps. From level 11 on.
+//! Queries on the undeliverable mail that a group retains. From level 11 on.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -14,7 +14,7 @@ use crate::{codec, key};
 /// One message with its name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct UndeliverableEntry {
-    /// Its name in its group. The time in it is when the message was kept.
+    /// Its name in its group. The time in the name is when retention began.
     #[n(0)]
     pub name: OutboundName,
     /// Envelope, body and recipients.
@@ -34,7 +34,7 @@ impl UndeliverableEntry {
     }
 }
 
-/// How much there is. It reads one row.
+/// Reads the total of undeliverable mail, from one row.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetUndeliverableTotal;
 
@@ -49,7 +49,7 @@ impl GroupQuery for GetUndeliverableTotal {
 /// A page, the oldest first. The last page is empty.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListUndeliverable {
-    /// Behind this message, which may be gone.
+    /// Start after this message, which may be gone.
     #[n(0)]
     pub after: Option<OutboundName>,
 }

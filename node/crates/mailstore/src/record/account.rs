@@ -1,7 +1,7 @@
 //! One account of the group: its counters and settings.
 //!
 //! Invariants
-//! - `modseq`, `uid_validity` and `mailbox_id` only grow; each is the last one given, or what it began with.
+//! - `modseq`, `uid_validity` and `mailbox_id` only grow. Each is the last value assigned, or the initial value.
 //! - `used_bytes` and `messages` are the sums over the account's mailboxes.
 
 use mail_model::{Level, MailboxId, ModSeq};
@@ -13,19 +13,19 @@ use crate::limits::{
 };
 use crate::record::{Amount, KeptTotal, Restores};
 
-/// See the module.
+/// An account's counters and settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct AccountRow {
-    /// Last step of the counter of changes (DESIGN M3).
+    /// The last modseq assigned (DESIGN M3).
     #[n(0)]
     pub modseq: ModSeq,
-    /// Last UIDVALIDITY given (DESIGN M5). Begins with the second in which the account was made, since 1970.
+    /// The last UIDVALIDITY assigned (DESIGN M5). Starts at the account's creation time, in seconds since 1970.
     #[n(1)]
     pub uid_validity: u32,
-    /// Last mailbox id given.
+    /// The last mailbox id assigned.
     #[n(2)]
     pub mailbox_id: MailboxId,
-    /// Bytes that the account may hold; `None` for any number.
+    /// The quota in bytes; `None` for no limit.
     #[n(3)]
     pub quota_bytes: Option<u64>,
     /// Bytes of all messages, prefixes included; a body counts for each message that has it.
@@ -34,28 +34,28 @@ pub struct AccountRow {
     /// Messages in all mailboxes.
     #[n(5)]
     pub messages: u64,
-    /// Log time of its making, in milliseconds since 1970.
+    /// Log time of its creation, in milliseconds since 1970.
     #[n(6)]
     pub created_ms: u64,
-    /// Mailboxes there are.
+    /// The number of mailboxes.
     #[n(7)]
     pub mailboxes: u32,
     /// Subscribed names.
     #[n(8)]
     pub subscriptions: u32,
-    /// Deliveries that were the same message sent again (DESIGN M14).
+    /// Deliveries that were suppressed as duplicates (DESIGN M14).
     #[n(9)]
     pub suppressed: u64,
-    /// Expunged messages whose bodies are kept. From level 3 on.
+    /// Expunged messages whose bodies are retained. From level 3 on.
     #[n(10)]
     pub kept: Option<KeptTotal>,
-    /// What was copied to Trash without room, less what was deleted since. From level 3 on.
+    /// Mail copied to Trash beyond the limits, minus what was deleted since. From level 3 on.
     #[n(11)]
     pub overdraft: Option<Amount>,
-    /// What was appended to Sent and Drafts without room, less what was deleted since. From level 4 on.
+    /// Mail appended to Sent and Drafts over quota, minus what was deleted since. From level 4 on.
     #[n(12)]
     pub sent_over_quota: Option<Amount>,
-    /// There since the first restore from a backup. From level 10 on.
+    /// Set from the first restore from a backup. From level 10 on.
     #[n(13)]
     pub restores: Option<Restores>,
 }
@@ -73,12 +73,13 @@ impl AccountRow {
         self.held().minus(self.restores.unwrap_or_default().held)
     }
 
-    /// The bytes of expunged messages that the account may keep. The bounds for tombstones and unswept mailboxes follow from it.
+    /// The retention allowance: bytes of expunged messages that the account may retain. The limits for tombstones and unswept
+    /// mailboxes derive from it.
     pub(crate) fn remains_allowance(&self) -> u64 {
         self.quota_bytes.unwrap_or(KEPT_BYTES_WITHOUT_QUOTA).max(KEPT_BYTES_MIN)
     }
 
-    /// What undelete may keep of the account.
+    /// The limit on the account's mail retained for undelete.
     pub(crate) fn deleted_bound(&self) -> Amount {
         let bytes = match self.quota_bytes {
             Some(_) => self.remains_allowance().saturating_mul(DELETED_QUOTA_TIMES),
@@ -90,7 +91,7 @@ impl AccountRow {
         }
     }
 
-    /// Whether the quota lets one more message come after `more`. That one may overrun it (DESIGN M13).
+    /// Whether the quota admits one more message after `more`. That message may exceed the quota (DESIGN M13).
     pub(crate) fn has_room_after(&self, level: Level, more: Amount) -> bool {
         self.quota_bytes
             .is_none_or(|quota| self.charged().plus(more).charged_bytes(level) < quota)

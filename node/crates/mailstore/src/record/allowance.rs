@@ -1,19 +1,19 @@
-//! What an originator has sent to other sites lately. Times are log time, in milliseconds since 1970.
+//! The rate limit counters of an originator of outbound mail. Times are log time, in milliseconds since 1970.
 //!
-//! Invariant: exactly one due row names it, at the end of its day; both go together.
+//! Invariant: exactly one due row refers to it, at the end of its day. Both are removed together.
 
 use minicbor::{Decode, Encode};
 
-/// See the module.
+/// An originator's rate limit counters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct AllowanceRow {
-    /// The present hour.
+    /// The current hour.
     #[n(0)]
     pub hour: Period,
-    /// The present day.
+    /// The current day.
     #[n(1)]
     pub day: Period,
-    /// The cost of what was held in that day.
+    /// The cost of the mail held in that day.
     #[n(2)]
     pub held: u32,
 }
@@ -24,7 +24,7 @@ pub struct Period {
     /// When it ends.
     #[n(0)]
     pub until_ms: u64,
-    /// The cost of what was let out.
+    /// The cost of the mail that passed the limit check.
     #[n(1)]
     pub sent: u32,
 }

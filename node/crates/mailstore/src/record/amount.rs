@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::limits::CHARGED_BYTES_MIN;
 use crate::record::HotRow;
 
-/// See the module.
+/// A message count and the total size of those messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Amount {
     /// Messages.
@@ -50,7 +50,7 @@ impl Amount {
         self.messages <= other.messages && self.bytes <= other.bytes
     }
 
-    /// The bytes that a quota counts. They follow from the two sums, so a raise of the level needs no new count.
+    /// The bytes that a quota charges. They derive from the two sums, so raising the level needs no recount.
     pub(crate) fn charged_bytes(self, level: Level) -> u64 {
         if level < Level::ACCOUNT_RULES {
             return self.bytes;

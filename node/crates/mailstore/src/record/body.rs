@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - A body is named by the log index of its first piece.
-//! - `references` counts live messages, those that undelete keeps, and those tombstones that still keep their body; at zero,
-//!   body, structure and pieces go in the same command.
+//! - `references` counts live messages, messages retained for undelete, and tombstones that still retain their body. At zero, the
+//!   same command frees body, structure and pieces.
 
 use mail_model::LogIndex;
 use minicbor::{Decode, Encode};
@@ -14,15 +14,15 @@ pub struct Piece {
     /// The entry that carried it.
     #[n(0)]
     pub blob: LogIndex,
-    /// Plain bytes.
+    /// Uncompressed length in bytes.
     #[n(1)]
     pub plain_len: u32,
-    /// Its checksum at its place (see [`replication::piece`]).
+    /// Its checksum, which depends on its position (see [`replication::piece`]).
     #[cbor(n(2), with = "minicbor::bytes")]
     pub value: [u8; 32],
 }
 
-/// What the front node found out about a body while it arrived; `apply` takes its word (DESIGN M2).
+/// Properties of a body that the front node computed on arrival. `apply` trusts them (DESIGN M2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BodyFacts {
     /// Bytes.
@@ -36,10 +36,10 @@ pub struct BodyFacts {
     pub root: [u8; 32],
 }
 
-/// See the module.
+/// A stored, reference-counted body.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BodyRow {
-    /// Who uses it.
+    /// The reference count.
     #[n(0)]
     pub references: u32,
     /// Sizes and checksum.
@@ -50,13 +50,13 @@ pub struct BodyRow {
     pub pieces: Vec<Piece>,
 }
 
-/// Envelope, body structure and part offsets of a body, in the form of the reader that made it.
+/// Envelope, body structure and part offsets of a body, in the format of the parser that produced it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StructureRow {
-    /// The reader's version.
+    /// The parser's version.
     #[n(0)]
     pub parser_version: u32,
-    /// What it wrote; empty when the structure was too large to keep.
+    /// The parser's output; empty if the structure was too large to store.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub bytes: Vec<u8>,
 }

@@ -1,7 +1,7 @@
-//! Deleted mail that is kept for undelete, from level 9 on. `docs/developer/undelete.md` has the states.
+//! Deleted mail that is retained for undelete, from level 9 on. `docs/developer/undelete.md` has the states.
 //!
 //! Invariants
-//! - One command makes one [`DeletionRow`], under its modseq. The row goes with its last message.
+//! - One command creates one [`DeletionRow`], under its modseq. The row is removed with its last message.
 //! - [`DeletedTotal`] is the sum over these rows. An account without them has no such row.
 
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ pub struct DeletionRow {
     /// Log time of the command, in milliseconds since 1970.
     #[n(0)]
     pub deleted_ms: u64,
-    /// Where the messages were.
+    /// The messages' former mailbox.
     #[n(1)]
     pub place: MailboxPlace,
     /// The mailbox itself was deleted. Its messages then stay in their hot and cold rows.
@@ -26,16 +26,16 @@ pub struct DeletionRow {
     /// The keywords that the messages name by number.
     #[n(3)]
     pub keywords: BTreeMap<u32, Keyword>,
-    /// The messages that are still kept.
+    /// The messages that are still retained.
     #[n(4)]
     pub left: Amount,
-    /// None of them has a lower UID. A scan from the beginning would step over all removed rows.
+    /// A lower bound on their UIDs. A scan from the start would have to skip all removed rows.
     #[n(5)]
     pub from_uid: u32,
 }
 
 impl DeletionRow {
-    /// What the row itself takes of the bound of its account.
+    /// The row's own charge against its account's limit.
     pub(crate) fn own_amount(&self) -> Amount {
         let keywords = self.keywords.values().map(|keyword| keyword.as_str().len());
         Amount {
@@ -54,12 +54,12 @@ pub struct MailboxPlace {
     /// Its whole name.
     #[n(1)]
     pub name: String,
-    /// The mailboxes above it, from the top. By these it follows a later RENAME.
+    /// Its ancestors, from the top. They identify its location after a later RENAME.
     #[n(2)]
     pub above: Vec<MailboxId>,
 }
 
-/// All that an account keeps for undelete.
+/// The total of an account's mail retained for undelete.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedTotal {
     /// The messages.
@@ -73,7 +73,7 @@ pub struct DeletedTotal {
     pub since: ModSeq,
 }
 
-/// Names something that is kept. A name never gets another meaning.
+/// Identifies a retained message or mailbox. Names are never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedName {
     /// The change that deleted it.

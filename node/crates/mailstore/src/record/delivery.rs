@@ -1,16 +1,16 @@
-//! What a recipient's group remembers of a message, so that the same one is told from another one that looks like it
-//! (DESIGN M14, D17). `state/redelivery.rs` says how; times are milliseconds since 1970.
+//! The duplicate detection state in a recipient's group. It distinguishes a retry from a new message with identical content
+//! (DESIGN M14, D17). `state/redelivery.rs` has the logic. Times are milliseconds since 1970.
 //!
 //! Invariants
-//! - Exactly one due row names the row; both go together.
-//! - What is open is placed.
+//! - Exactly one due row refers to the row. Both are removed together.
+//! - If `is_open` is true, `placed` is set.
 
 use mail_model::{EmailId, MailboxId, Uid, UidValidity};
 use minicbor::{Decode, Encode};
 
 use crate::id::DeliveryId;
 
-/// Where a delivery was put.
+/// Where a delivery was stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Placement {
     /// The transaction that delivered it.
@@ -33,25 +33,25 @@ pub struct Placement {
     pub received_ms: u64,
 }
 
-/// See the module.
+/// The duplicate detection state for one recipient and one delivery key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct DeliveryRow {
-    /// The last one that was placed.
+    /// The last stored delivery.
     #[n(0)]
     pub placed: Option<Placement>,
-    /// Its client may not know of it: if it sends again, it is told of this one.
+    /// Its client may have missed the reply. A retry gets the result of this delivery.
     #[n(1)]
     pub is_open: bool,
-    /// Messages that are placed and of which the client knows: when the first and the last attempt began. The newest last.
+    /// Stored messages whose reply the client received, as the start times of the first and the last attempt. Newest last.
     #[n(2)]
     pub known: Vec<(u64, u64)>,
-    /// When the attempts began that got our reply: each ends a message. Ascending.
+    /// Start times of the attempts whose reply the client received, ascending. A later attempt is a new message.
     #[n(3)]
     pub heard: Vec<u64>,
-    /// Until when the last two are kept, in log time; zero if no queue can hold an attempt.
+    /// Until when `known` and `heard` are retained, in log time; zero if no queue can hold an attempt.
     #[n(4)]
     pub keep_until_ms: u64,
-    /// When the row is looked at again, in log time.
+    /// When the row is next due for a sweep, in log time.
     #[n(5)]
     pub due_ms: u64,
 }

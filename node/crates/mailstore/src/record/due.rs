@@ -1,7 +1,6 @@
-//! Something that has to be done once log time has passed a point. Only the row of a deleted mailbox may have a value.
+//! Tasks that become due at a log time. Only the due row of a deleted mailbox may have a value.
 //!
-//! Invariant: numbers of variants are given once; a row of an unknown kind stops the replica, since it was written by a
-//! newer program.
+//! Invariant: variant numbers are never reused. A row of an unknown kind stops the replica, because a newer release wrote it.
 
 use mail_model::{AccountId, MailboxId, Uid};
 use minicbor::{Decode, Encode};
@@ -9,37 +8,37 @@ use minicbor::{Decode, Encode};
 use super::Originator;
 use crate::id::{DeliveryKey, SenderToken, UploadId};
 
-/// See the module.
+/// A scheduled cleanup task.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Due {
-    /// Nobody may fetch the body of an expunged message any more.
+    /// The retention of an expunged message's body ends.
     #[n(0)]
     KeptBody(#[n(0)] AccountId, #[n(1)] MailboxId, #[n(2)] Uid),
-    /// Nobody is told any more that the message was expunged.
+    /// The tombstone of an expunged message expires.
     #[n(1)]
     Tombstone(#[n(0)] AccountId, #[n(1)] MailboxId, #[n(2)] Uid),
-    /// The upload has not grown for an hour, or has to be looked at again.
+    /// Check whether the upload has been idle for an hour.
     #[n(2)]
     Upload(#[n(0)] UploadId),
-    /// More rows of a deleted mailbox have to go.
+    /// Remove more rows of a deleted mailbox.
     #[n(3)]
     DeletedMailbox(#[n(0)] AccountId, #[n(1)] MailboxId),
-    /// The same message again is another message.
+    /// The duplicate detection window of a delivery ends.
     #[n(4)]
     Delivery(#[n(0)] AccountId, #[n(1)] DeliveryKey),
-    /// From level 7: the same for a recipient elsewhere.
+    /// From level 7: the same for a remote recipient.
     #[n(5)]
     Taken(#[n(0)] DeliveryKey),
-    /// From level 7: the day of an allowance is over.
+    /// From level 7: the daily period of a rate limit ends.
     #[n(6)]
     Allowance(#[n(0)] Originator),
-    /// From level 9: the account keeps more deleted mail than its bound.
+    /// From level 9: the account retains more deleted mail than its limit.
     #[n(7)]
     DeletedSurplus(#[n(0)] AccountId),
-    /// From level 10: the time of this restored top mailbox may be over.
+    /// From level 10: this restored top mailbox may have expired.
     #[n(8)]
     Restored(#[n(0)] AccountId, #[n(1)] MailboxId),
-    /// From level 11: no bounce to this short SRS address is accepted any more.
+    /// From level 11: this short SRS address expires and accepts no more bounces.
     #[n(9)]
     StoredSender(#[n(0)] SenderToken),
 }

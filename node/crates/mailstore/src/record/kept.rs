@@ -1,16 +1,16 @@
-//! The expunged messages whose bodies an account still keeps, across its mailboxes and the oldest first.
+//! An index of the expunged messages whose bodies an account still retains, across its mailboxes, oldest first.
 //!
 //! Invariants
-//! - Each [`KeptRow`] belongs to a tombstone that keeps its body. A tombstone from below level 3 has none.
+//! - Each [`KeptRow`] belongs to a tombstone that retains its body. A tombstone from below level 3 has none.
 //! - [`KeptTotal::bytes`] is the sum over these rows.
 
 use mail_model::ModSeq;
 use minicbor::{Decode, Encode};
 
-/// One kept message. Its tombstone has flags, dates and body.
+/// One retained message. Its tombstone has flags, dates and body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct KeptRow {
-    /// What it takes of the allowance.
+    /// Its charge against the retention allowance.
     #[n(0)]
     pub bytes: u64,
     /// Why it left its mailbox.
@@ -22,7 +22,7 @@ pub struct KeptRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Leaving {
-    /// The account has one message less.
+    /// It was deleted from the account.
     #[n(0)]
     Deleted,
     /// It is in another mailbox now.
@@ -30,13 +30,13 @@ pub enum Leaving {
     Moved,
 }
 
-/// All kept messages of an account.
+/// The total of an account's retained expunged messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct KeptTotal {
-    /// What they take of the allowance.
+    /// Their charge against the retention allowance.
     #[n(0)]
     pub bytes: u64,
-    /// None is older than this change. A scan from the beginning would step over all deleted rows.
+    /// None is older than this change. A scan from the start would have to skip all deleted rows.
     #[n(1)]
     pub since: ModSeq,
 }

@@ -4,7 +4,7 @@
 //! - `id`, `uid_validity` and `created_modseq` never change; `uid_next`, `first_recent`, `highest_modseq` and
 //!   `tombstone_floor` only grow.
 //! - Every UID in the mailbox is below `uid_next`; `first_recent <= uid_next`.
-//! - A keyword's number is its place in the registry; it is never removed, since messages name it by number.
+//! - A keyword's number is its index in the registry. Keywords are never removed, because messages refer to them by number.
 
 use std::collections::BTreeSet;
 
@@ -13,13 +13,13 @@ use minicbor::{Decode, Encode};
 
 use crate::record::Restored;
 
-/// See the module.
+/// A mailbox's name, counters and attributes.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct MailboxRow {
     /// Its id, unique in the account.
     #[n(0)]
     pub id: MailboxId,
-    /// The mailbox that it lies in; 0 is the top.
+    /// Its parent; 0 is the top level.
     #[n(1)]
     pub parent: MailboxId,
     /// Last part of its name.
@@ -28,7 +28,7 @@ pub struct MailboxRow {
     /// See RFC 3501, section 2.3.1.1.
     #[n(3)]
     pub uid_validity: UidValidity,
-    /// The UID of the next message. One past the highest UID once all are given: then 2^32.
+    /// The UID of the next message; 2^32 once all UIDs are used.
     #[n(4)]
     pub uid_next: u64,
     /// Messages from this UID on were shown to no session yet (DESIGN M8).
@@ -49,13 +49,13 @@ pub struct MailboxRow {
     /// Bytes of its messages, prefixes included.
     #[n(10)]
     pub bytes: u64,
-    /// The use that it was made with. From level 3 on choices and names go first, and a RENAME ends it.
+    /// The special use that it was created with. From level 3 on, user choices and names take precedence, and a RENAME clears it.
     #[n(11)]
     pub special_use: Option<SpecialUse>,
     /// The change that made it.
     #[n(12)]
     pub created_modseq: ModSeq,
-    /// The last change of its name or place.
+    /// The last change of its name or parent.
     #[n(13)]
     pub renamed_modseq: ModSeq,
     /// It only holds other mailboxes.
@@ -64,10 +64,10 @@ pub struct MailboxRow {
     /// Changes up to here may have lost their tombstones.
     #[n(15)]
     pub tombstone_floor: ModSeq,
-    /// The uses that a person has chosen it for. From level 3 on.
+    /// The special uses that the user has assigned to it. From level 3 on.
     #[n(16)]
     pub chosen_uses: Option<BTreeSet<SpecialUse>>,
-    /// A restore has made it. Only a top mailbox has this, until it is renamed. From level 10 on.
+    /// Set if a restore created it. Only a top mailbox has this, until it is renamed. From level 10 on.
     #[n(17)]
     pub restored: Option<Restored>,
     /// The UID that the next message gets in place of `uid_next`, after the cluster was restored. From level 10 on.
@@ -85,7 +85,7 @@ impl MailboxRow {
 /// The keywords of a mailbox in the order of their numbers, as spelled first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct KeywordsRow {
-    /// See the type.
+    /// The keywords, indexed by number.
     #[n(0)]
     pub keywords: Vec<Keyword>,
 }

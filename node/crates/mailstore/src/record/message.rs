@@ -1,5 +1,5 @@
-//! One message in one mailbox (DESIGN M1): the hot row that every question about many messages reads, packed, and the
-//! cold row with what is asked for message by message.
+//! One message in one mailbox (DESIGN M1). The packed hot row has what bulk queries read. The cold row has what is read for
+//! single messages.
 //!
 //! Layout of the hot row, little-endian; the order keeps what a scan over flags needs in front:
 //!
@@ -26,7 +26,7 @@ use crate::codec::CodecError;
 use crate::limits::KEYWORDS_PER_MAILBOX;
 
 const VERSION: u8 = 1;
-/// The same layout. No bit beside the flags is free for this: level 0 stores any that a command sets.
+/// The same layout. A version marks this because no bit of the flags byte is free: level 0 stores any bit that a command sets.
 const VERSION_WITH_DOWNGRADE: u8 = 2;
 const HAS_POP3: u8 = 1 << 7;
 
@@ -81,7 +81,7 @@ impl KeywordBits {
         &self.0
     }
 
-    /// From what [`KeywordBits::as_bytes`] gave.
+    /// Decodes the output of [`KeywordBits::as_bytes`].
     pub(crate) fn from_bytes(bytes: &[u8]) -> Self {
         Self(bytes.to_vec())
     }
@@ -99,7 +99,7 @@ impl KeywordBits {
     }
 }
 
-/// See the module.
+/// The frequently read fields of a message: flags, modseqs, date, sizes and body.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HotRow {
     /// System flags.
@@ -125,7 +125,7 @@ pub struct HotRow {
 }
 
 impl HotRow {
-    /// As stored.
+    /// Encodes the row.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut row = Vec::with_capacity(HOT_ROW_BYTES_MIN + self.keywords.0.len());
@@ -149,7 +149,7 @@ impl HotRow {
     /// Reads a stored row.
     ///
     /// # Errors
-    /// When it is cut short, too long, or of an unknown version.
+    /// If it is truncated, too long, or of an unknown version.
     pub fn from_bytes(mut row: &[u8]) -> Result<Self, CodecError> {
         let bad = |cause: &str| CodecError::new("hot row", cause);
         if row.len() < HOT_ROW_BYTES_MIN || row.len() > HOT_ROW_BYTES_MAX {
@@ -187,18 +187,18 @@ impl From<&HotRow> for Bytes {
     }
 }
 
-/// What a POP3 server before us called a message (DESIGN M9).
+/// A message's identity on a previous POP3 server (DESIGN M9).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Pop3Identity {
     /// Its UIDL: 1 to 70 octets of 0x21 to 0x7E, unique in the mailbox.
     #[n(0)]
     pub uidl: String,
-    /// Its place in the maildrop, before all messages without one.
+    /// Its position in the maildrop. Such messages sort before all others.
     #[n(1)]
     pub order: Option<u32>,
 }
 
-/// See the module.
+/// The rarely read fields of a message: ids, trace headers and POP3 identity.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ColdRow {
     /// EMAILID.

@@ -1,4 +1,4 @@
-//! What mail programs store with a mailbox, or with the server (RFC 5464). From level 9 on.
+//! Metadata that mail clients store on a mailbox or on the server (RFC 5464). From level 9 on.
 //!
 //! Invariants
 //! - An entry has two rows, so that listing entries reads no value.
@@ -8,7 +8,7 @@
 use mail_model::ModSeq;
 use minicbor::{Decode, Encode};
 
-/// That an entry exists.
+/// An entry without its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EntryRow {
     /// The change that set it last.

@@ -1,6 +1,6 @@
 //! The rows of a mail group. One file per kind; `docs/developer/formats.md` lists them with their keys.
 //!
-//! Invariants: field numbers are given once and never reused; every row begins with its version.
+//! Invariants: field numbers are never reused; every row begins with its version.
 
 mod account;
 mod allowance;

@@ -1,9 +1,8 @@
-//! A message on its way to other sites (DESIGN D28). `docs/developer/outbound.md` has its states. Times are log time, in
-//! milliseconds since 1970.
+//! An outbound message (DESIGN D28). `docs/developer/outbound.md` has its states. Times are log time, in milliseconds since 1970.
 //!
 //! Invariants
 //! - A message has one [`OutboundMessage`], which holds one reference to the body, and an [`OutboundRow`] for each host.
-//! - A row stays while a recipient waits, or its sender is owed a notice. The message goes with its last row.
+//! - A row exists while a recipient is pending or its sender is owed a DSN. The message is removed with its last row.
 
 use std::net::IpAddr;
 
@@ -31,33 +30,33 @@ pub struct OutboundName {
     pub number: u16,
 }
 
-/// Who has a message sent.
+/// The party that submitted a message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Encode, Decode)]
 pub enum Originator {
-    /// Somebody who has logged in.
+    /// An authenticated user.
     #[n(0)]
     Account(#[n(0)] AccountId),
-    /// A host that may relay without a log-in.
+    /// A host that may relay without authentication.
     #[n(1)]
     Host(#[n(0)] IpAddr),
-    /// An address or domain here that forwards the mail of strangers.
+    /// A local address or domain that forwards mail from unauthenticated clients.
     #[n(2)]
     Forwarding(#[n(0)] String),
-    /// The cluster itself: the message is a notice.
+    /// The cluster itself: the message is a notification.
     #[n(3)]
     Cluster,
 }
 
-/// Who hears what becomes of a message.
+/// Who gets the DSNs for a message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum NoticesTo {
     /// Nobody: it came from `<>`.
     #[n(0)]
     Nobody,
-    /// A sender whom we believe, here or elsewhere.
+    /// A trusted sender, local or remote.
     #[n(1)]
     Known(#[cbor(n(0), with = "mailbox")] Mailbox),
-    /// A sender who may be forged. No notice leaves the cluster for it.
+    /// A sender who may be forged. No DSN for it leaves the cluster.
     #[n(2)]
     Unproven(#[cbor(n(0), with = "mailbox")] Mailbox),
 }
@@ -77,10 +76,10 @@ pub struct OutboundEnvelope {
     /// Signatures and trace headers: whole lines with CRLF.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub prefix: Vec<u8>,
-    /// Who has it sent.
+    /// Who submitted it.
     #[n(4)]
     pub originator: Originator,
-    /// Who hears what becomes of it.
+    /// Who gets its DSNs.
     #[n(5)]
     pub notices_to: NoticesTo,
 }
@@ -106,8 +105,8 @@ pub struct OutboundMessage {
     /// How many rows it still has.
     #[n(5)]
     pub rows: u16,
-    /// From level 11 on: it is the bounce of this forwarded message, which is kept if the bounce fails too. That holds a
-    /// reference to its own body.
+    /// From level 11 on: this is the bounce of that forwarded message, which is retained if the bounce fails too. That message
+    /// holds a reference to its own body.
     #[n(6)]
     pub bounced: Option<Box<Undeliverable>>,
 }
@@ -121,7 +120,7 @@ pub struct OutboundRow {
     /// The node that sends it, so that retries come from one address; `None` while it waits for any sender.
     #[n(1)]
     pub node: Option<NodeId>,
-    /// Who works on it now.
+    /// The current claim, if any.
     #[n(2)]
     pub claim: Option<Claim>,
     /// Why no attempt is made.
@@ -133,27 +132,27 @@ pub struct OutboundRow {
     /// When the next attempt is due.
     #[n(5)]
     pub attempt_ms: u64,
-    /// When notices that are owed are due.
+    /// When the owed DSNs are due.
     #[n(6)]
     pub notice_ms: u64,
-    /// How many notices it has given rise to.
+    /// The number of DSNs that it has triggered.
     #[n(7)]
     pub notices: u32,
-    /// When it was queued or last released. The time until it is given up counts from then.
+    /// When it was queued or last released. Its queue lifetime counts from then.
     #[n(8)]
     pub since_ms: u64,
 }
 
-/// The right of one node to work on a row.
+/// A lease that lets one node work on a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Claim {
     /// The holder.
     #[n(0)]
     pub node: NodeId,
-    /// The entry that granted it. It tells claims apart.
+    /// The entry that granted it, which identifies the claim.
     #[n(1)]
     pub entry: LogIndex,
-    /// From when on another claim may be granted.
+    /// When it expires and another claim may be granted.
     #[n(2)]
     pub until_ms: u64,
     /// What was due when it was granted.
@@ -161,7 +160,7 @@ pub struct Claim {
     pub purpose: Purpose,
 }
 
-/// What the holder of a claim has to do. It always places the notices that are owed.
+/// What the holder of a claim has to do, in addition to sending the owed DSNs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Purpose {
@@ -171,7 +170,7 @@ pub enum Purpose {
     /// An attempt.
     #[n(1)]
     Attempt,
-    /// An attempt after which the recipients are given up.
+    /// The final attempt, after which pending recipients expire.
     #[n(2)]
     LastAttempt,
 }
@@ -180,16 +179,16 @@ pub enum Purpose {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Hold {
-    /// An administrator has said so.
+    /// An administrator put it on hold.
     #[n(0)]
     Administrator,
-    /// Its originator had used up the allowance for an hour.
+    /// Its originator exceeded the hourly rate limit.
     #[n(1)]
     HourlyAllowance,
-    /// The same for a day.
+    /// Its originator exceeded the daily rate limit.
     #[n(2)]
     DailyAllowance,
-    /// The cluster was restored with it, so the former one may have sent it. Its notices wait, too. From level 10 on.
+    /// It came from a backup, so the former cluster may have sent it. Its DSNs are held too. From level 10 on.
     #[n(3)]
     Restored,
 }
@@ -203,13 +202,13 @@ pub struct OutboundRecipient {
     /// The DSN parameters of RCPT.
     #[n(1)]
     pub dsn: RecipientDsn,
-    /// How far it has come.
+    /// Its delivery state.
     #[n(2)]
     pub progress: Progress,
     /// How the last attempt ended.
     #[n(3)]
     pub last: Option<LastWords>,
-    /// The number of the notice that has to tell the sender of its progress.
+    /// The number of the DSN that must report its progress to the sender.
     #[n(4)]
     pub owed: Option<u32>,
     /// From level 11 on: an address here forwards to it.
@@ -238,7 +237,7 @@ pub enum LocalCopy {
     /// A mailbox of the address that forwards has it.
     #[n(1)]
     InMailbox,
-    /// It was kept as [`Undeliverable`].
+    /// It was retained as [`Undeliverable`].
     #[n(2)]
     Kept,
 }
@@ -257,26 +256,26 @@ impl OutboundRecipient {
     }
 }
 
-/// How far a recipient has come. It never goes back.
+/// A recipient's delivery state. It only moves forward.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Progress {
     /// It waits for an attempt.
     #[n(0)]
     Waiting,
-    /// The same, and so long that the sender is told.
+    /// Still waiting, and long enough for a delay notification.
     #[n(1)]
     Delayed,
-    /// The far side has taken the message.
+    /// The remote server accepted the message.
     #[n(2)]
     Sent,
-    /// The far side has refused it for good.
+    /// The remote server rejected it permanently.
     #[n(3)]
     Refused,
     /// Attempts have failed for too long.
     #[n(4)]
     Expired,
-    /// An administrator has given it up.
+    /// An administrator bounced it.
     #[n(5)]
     Bounced,
 }
@@ -290,7 +289,7 @@ pub struct LastWords {
     /// One line.
     #[n(1)]
     pub text: String,
-    /// Whether `text` is the reply of the far side. Otherwise it is ours.
+    /// Whether `text` is the remote server's reply. Otherwise it was generated locally.
     #[n(2)]
     pub is_reply: bool,
     /// The name of the last host that was tried.
@@ -299,7 +298,7 @@ pub struct LastWords {
 }
 
 impl Progress {
-    /// Whether attempts go on.
+    /// Whether delivery is still pending.
     #[must_use]
     pub fn waits(self) -> bool {
         matches!(self, Self::Waiting | Self::Delayed)
@@ -307,19 +306,19 @@ impl Progress {
 }
 
 impl OutboundRow {
-    /// The recipients for whom attempts go on, each with its place among all.
+    /// The pending recipients, each with its index in the row.
     pub fn waiting(&self) -> impl Iterator<Item = (u16, &OutboundRecipient)> {
         (0..).zip(&self.recipients).filter(|(_, to)| to.progress.waits())
     }
 
-    /// The recipients that an administrator sees: those who wait, and those about whom a notice is held.
+    /// The recipients that an administrator sees: pending ones, and those with a held DSN.
     pub fn listed(&self) -> impl Iterator<Item = &OutboundRecipient> {
         let holds_notices = self.hold == Some(Hold::Restored);
         let is_listed = move |to: &&OutboundRecipient| to.progress.waits() || holds_notices && to.owed.is_some();
         self.recipients.iter().filter(is_listed)
     }
 
-    /// Whether an attempt comes by itself.
+    /// Whether another attempt will happen automatically.
     #[must_use]
     pub fn is_active(&self) -> bool {
         self.hold.is_none() && self.waiting().next().is_some()
@@ -327,7 +326,7 @@ impl OutboundRow {
 
     /// What a claim that is granted now is for.
     pub(crate) fn purpose(&self, now_ms: u64) -> Purpose {
-        // One attempt after a long outage of our own is not enough to give up.
+        // Do not expire recipients on a single attempt after a long local outage.
         let was_delayed = || self.waiting().all(|(_, to)| to.progress == Progress::Delayed);
         if !self.is_active() || now_ms < self.attempt_ms {
             Purpose::Notices
@@ -347,7 +346,7 @@ impl OutboundRow {
         self.waiting().next().is_none() && !self.owes_notice()
     }
 
-    /// Where it waits, and from when on it may be claimed; `None` if only an administrator moves it on.
+    /// Returns its lane and the time from which it may be claimed; `None` if it waits for an administrator.
     pub(crate) fn place(&self) -> Option<(Lane, u64)> {
         if let Some(claim) = self.claim {
             return Some((Lane::ClaimedBy(claim.node), claim.until_ms));

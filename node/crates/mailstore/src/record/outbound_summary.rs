@@ -1,13 +1,13 @@
-//! The outbound queue of a group in one small row: how much waits, for whom, and from when on. Workers follow it, so none of them
-//! polls. Times are log time, in milliseconds since 1970.
+//! A summary of a group's outbound queue in one small row: how many rows wait, for which node, and when they are due. Workers
+//! subscribe to it instead of polling. Times are log time, in milliseconds since 1970.
 //!
-//! Every search of the queue begins at a time that stands here. A search from the start of a table would step over all keys that
-//! were deleted lately, and a queue deletes every key that it writes.
+//! Every scan of the queue starts at a time stored here. A scan from the start of a table would have to skip all recently deleted
+//! keys, and a queue deletes every key that it writes.
 
 use mail_model::NodeId;
 use minicbor::{Decode, Encode};
 
-/// Rows that wait for the same worker, in the order of their times.
+/// A sub-queue: the rows that wait for the same worker, ordered by due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub enum Lane {
     /// For whichever node can send to any host.
@@ -24,21 +24,21 @@ pub enum Lane {
 /// A lane that has rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct LaneSummary {
-    /// Which one.
+    /// The lane.
     #[n(0)]
     pub lane: Lane,
     /// Its rows.
     #[n(1)]
     pub rows: u64,
-    /// None of them is due earlier. A claim makes this exact.
+    /// A lower bound on their due times. A claim makes it exact.
     #[n(2)]
     pub first_ms: u64,
-    /// When a node that the lane is meant for last claimed from it; zero if none has.
+    /// When a node that the lane is assigned to last claimed from it; zero if never.
     #[n(3)]
     pub served_ms: u64,
 }
 
-/// See the module. An empty queue has no such row.
+/// The summary of an outbound queue. An empty queue has no such row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundSummary {
     /// All rows.
@@ -69,7 +69,7 @@ impl OutboundSummary {
         self.lanes.iter_mut().find(|known| known.lane == lane)
     }
 
-    /// Whether it is true of a queue for which `found` was made row by row.
+    /// Whether this summary is consistent with `found`, which was computed from the rows.
     pub(crate) fn describes(&self, found: &Self) -> bool {
         let counts = |of: &Self| (of.rows, of.held, of.oldest_ms, of.lanes.len());
         let fits = |(own, found): (&LaneSummary, &LaneSummary)| {

@@ -1,4 +1,4 @@
-//! How rows and commands hold the paths of an envelope: local part and host, apart. What is no legal mailbox cannot be read.
+//! The encoding of envelope paths in rows and commands: local part and host, separately. An invalid mailbox fails to decode.
 
 use std::net::IpAddr;
 

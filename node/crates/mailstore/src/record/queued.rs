@@ -2,22 +2,22 @@
 //! states.
 //!
 //! Invariants
-//! - Exactly one due row names it; both go together.
+//! - Exactly one due row refers to it. Both are removed together.
 //! - It holds one reference to its body.
 
 use mail_model::{AccountId, GroupId, InternalDate, LogIndex, MessageDsn, RecipientDsn};
 use minicbor::{Decode, Encode};
 
-/// See the module.
+/// A queued delivery to one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct QueuedRow {
-    /// Who gets it.
+    /// The recipient.
     #[n(0)]
     pub account: AccountId,
-    /// The group that held this account when somebody looked last.
+    /// The account's last known group.
     #[n(1)]
     pub group: GroupId,
-    /// The message, prefix aside.
+    /// The message without its prefix.
     #[n(2)]
     pub body: LogIndex,
     /// Trace headers of this delivery.
@@ -38,29 +38,29 @@ pub struct QueuedRow {
     /// Log time at which it was queued, in milliseconds since 1970.
     #[n(8)]
     pub queued_ms: u64,
-    /// How often it could not be delivered from here.
+    /// The number of failed attempts from this queue.
     #[n(9)]
     pub attempts: u32,
-    /// When its due row stands.
+    /// The time of its due row.
     #[n(10)]
     pub next_ms: u64,
-    /// Its client went on after our reply (DESIGN M14): when the attempt began that got it, in milliseconds since 1970.
+    /// Start of the attempt whose reply the client received (DESIGN M14), in milliseconds since 1970.
     #[n(11)]
     pub heard_ms: Option<u64>,
     /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
     #[n(12)]
     pub received_ms: u64,
-    /// The account had no room: it gets the message once it has.
+    /// The account was over quota. It gets the message once it has free quota.
     #[n(13)]
     #[cbor(default)]
     pub heeds_quota: bool,
-    /// The notices that its sender has asked for.
+    /// The DSNs that its sender requested.
     #[n(14)]
     pub asked: Option<AskedNotices>,
     /// From level 8: it goes to Junk.
     #[cbor(n(15), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
-    /// From level 10: the cluster was restored with it, so the former one may have sent its notice.
+    /// From level 10: it came from a backup, so the former cluster may have sent its DSN.
     #[cbor(n(16), skip_if = "std::ops::Not::not")]
     pub is_restored: bool,
 }

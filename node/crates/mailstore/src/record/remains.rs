@@ -1,4 +1,4 @@
-//! What an account counts of its tombstones and deleted mailboxes, from level 4 on. No delivery reads these rows.
+//! An account's counters for tombstones and deleted mailboxes, from level 4 on. No delivery reads these rows.
 
 use mail_model::{MailboxId, Uid};
 use minicbor::{Decode, Encode};
@@ -17,7 +17,7 @@ pub struct RemainsRow {
     pub unswept_bytes: u64,
 }
 
-/// Names a tombstone that has given up its body.
+/// Refers to a tombstone that has released its body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BareRow {
     /// The mailbox of the tombstone.
@@ -31,13 +31,13 @@ pub struct BareRow {
 /// A deleted mailbox that still has rows: the value of its due row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct UnsweptRow {
-    /// What it takes of the allowance until its last row is gone.
+    /// Its charge against the retention allowance until its last row is gone.
     #[n(0)]
     pub bytes: u64,
-    /// The key of the last row that was removed. A scan from the beginning would step over all removed rows.
+    /// The key of the last removed row. A scan from the start would have to skip all removed rows.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub reached: Vec<u8>,
-    /// Its hot and cold rows stay, since undelete keeps them. From level 9 on.
+    /// Its hot and cold rows are retained for undelete. From level 9 on.
     #[cbor(n(2), skip_if = "std::ops::Not::not")]
     pub is_kept: bool,
 }

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 
 use crate::id::ThreadKey;
 
-/// The last reply that came to one slot of an account.
+/// The latest reply that hashed to one slot of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ReplyRow {
     /// The key of its Message-ID.

@@ -1,4 +1,4 @@
-//! What restores from a backup leave in the rows of an account and of a mailbox, from level 10 on.
+//! The restore state in account and mailbox rows, from level 10 on.
 
 use minicbor::{Decode, Encode};
 
@@ -14,12 +14,12 @@ pub struct Restored {
     /// Log time from which sweeps delete them, in milliseconds since 1970.
     #[n(1)]
     pub expires_ms: u64,
-    /// Whether wildcards find them.
+    /// Whether wildcards match them.
     #[n(2)]
     pub is_shown: bool,
 }
 
-/// What an account knows of its restores.
+/// An account's restore state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Restores {
     /// The sum over its restored mailboxes. No quota counts it.

@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 use super::path::mailbox;
 use crate::id::SenderToken;
 
-/// A sender, and what stands for it in the address.
+/// A sender and its token in the address.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StoredSender {
     /// What the address contains.

@@ -1,12 +1,13 @@
-//! A message was queued for one recipient elsewhere, and whoever handed it over may not know that (DESIGN M14, D17).
+//! Duplicate detection for a remote recipient: the message was queued, but its client may have missed the reply (DESIGN M14,
+//! D17).
 //!
-//! Invariant: exactly one due row names it; both go together.
+//! Invariant: exactly one due row refers to it. Both are removed together.
 
 use minicbor::{Decode, Encode};
 
 use crate::id::DeliveryId;
 
-/// See the module.
+/// Records that a message was queued for one remote recipient.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct TakenRow {
     /// The transaction that queued it.
@@ -15,7 +16,7 @@ pub struct TakenRow {
     /// When that began, in milliseconds since 1970 by the clock of its front node.
     #[n(1)]
     pub received_ms: u64,
-    /// When it is forgotten, in log time.
+    /// When it expires, in log time.
     #[n(2)]
     pub due_ms: u64,
 }

@@ -1,4 +1,5 @@
-//! An expunged message (DESIGN M3, M11): that it is gone, and for a while everything needed to still show it.
+//! An expunged message (DESIGN M3, M11). The tombstone records the expunge, and for a while retains everything needed to show the
+//! message.
 //!
 //! Invariant: while `kept` is there, the tombstone holds one reference to the body.
 
@@ -7,7 +8,7 @@ use minicbor::{Decode, Encode};
 
 use crate::record::ColdRow;
 
-/// See the module.
+/// The tombstone of an expunged message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct TombstoneRow {
     /// The change that expunged it.
@@ -16,21 +17,21 @@ pub struct TombstoneRow {
     /// Log time of that change.
     #[n(1)]
     pub expunged_ms: u64,
-    /// EMAILID: what merge and JMAP know it by.
+    /// EMAILID, which identifies it for merge and JMAP.
     #[n(2)]
     pub email: EmailId,
     /// Its body, which may be freed by now.
     #[n(3)]
     pub body: LogIndex,
-    /// The rows as they were, until the body is given up.
+    /// The message's former rows, until the body is released.
     #[n(4)]
     pub kept: Option<KeptRows>,
-    /// The number of its [`crate::record::BareRow`], if it has given up the body at level 4 or later.
+    /// The number of its [`crate::record::BareRow`], if it released the body at level 4 or later.
     #[n(5)]
     pub bare: Option<u64>,
 }
 
-/// The rows of an expunged message: in [`TombstoneRow::kept`], or in a row of their own while undelete keeps it.
+/// The rows of an expunged message: in [`TombstoneRow::kept`], or in their own row while it is retained for undelete.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct KeptRows {
     /// The hot row.

@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - It holds one reference to its body, and has at least one recipient.
-//! - The time in its key is when it was kept. The rest is the name of its outbound row.
+//! - The time in its key is when retention began. The rest is the name of its outbound row.
 
 use mail_model::{AccountId, InternalDate, LogIndex, Mailbox};
 use minicbor::{Decode, Encode};
@@ -35,7 +35,7 @@ pub struct Undeliverable {
     /// The attempts that were made.
     #[n(6)]
     pub attempts: u32,
-    /// Who did not get it.
+    /// The failed recipients.
     #[n(7)]
     pub recipients: Vec<UndeliverableTo>,
 }
@@ -43,7 +43,7 @@ pub struct Undeliverable {
 /// A recipient who did not get a message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct UndeliverableTo {
-    /// Its place in the outbound row.
+    /// Its index in the outbound row.
     #[n(0)]
     pub place: u16,
     /// The forward path.

@@ -1,4 +1,4 @@
-//! A body on its way into the group (DESIGN D3): its pieces are durable, nothing refers to them yet.
+//! A body that is being uploaded to the group (DESIGN D3). Its pieces are durable, but nothing refers to them yet.
 //!
 //! Invariants
 //! - `pieces` and `bytes` are the sums over its piece rows.
@@ -8,19 +8,19 @@ use minicbor::{Decode, Encode};
 
 use crate::record::Piece;
 
-/// See the module.
+/// The progress of an upload.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct UploadRow {
     /// Log time of the last piece, in milliseconds since 1970.
     #[n(0)]
     pub active_ms: u64,
-    /// Pieces that have come.
+    /// Pieces received.
     #[n(1)]
     pub pieces: u32,
-    /// Their plain bytes.
+    /// Their uncompressed bytes.
     #[n(2)]
     pub bytes: u64,
-    /// When the due row of this upload stands.
+    /// The time of this upload's due row.
     #[n(3)]
     pub due_ms: u64,
 }

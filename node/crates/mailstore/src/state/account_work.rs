@@ -1,7 +1,7 @@
 //! One command's work on one account: its row and the mailboxes it touches are read once and written once.
 //!
 //! Invariants
-//! - A command is one step of the account's counter, however much it changes (DESIGN M3).
+//! - A command advances the account's modseq once, however much it changes (DESIGN M3).
 //! - Counts in the account and mailbox rows move together with the messages.
 
 use std::collections::BTreeMap;
@@ -28,12 +28,12 @@ pub(crate) fn mailbox_row(rows: &impl Rows, account: AccountId, mailbox: Mailbox
     row.ok_or_else(|| Rejection::NoSuchMailbox.into())
 }
 
-/// See the module.
+/// One command's working copy of an account and its mailboxes.
 pub(crate) struct AccountWork<'w, 't, 'v> {
     pub(crate) work: &'w mut Work<'t, 'v>,
     pub(crate) account: AccountId,
     pub(crate) row: AccountRow,
-    /// The step that this command takes.
+    /// The modseq of this command.
     pub(crate) modseq: ModSeq,
     mailboxes: BTreeMap<MailboxId, MailboxRow>,
     touched: Vec<MailboxId>,
@@ -99,7 +99,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         Ok(row)
     }
 
-    /// Makes a mailbox under a name that is free.
+    /// Creates a mailbox under an unused name.
     pub(crate) fn create(
         &mut self,
         parent: MailboxId,
@@ -148,7 +148,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         Ok(next)
     }
 
-    /// Adds a name to those that are subscribed; it is not one of them yet.
+    /// Subscribes a name, which must not be subscribed yet.
     pub(crate) fn subscribe(&mut self, name: &str) {
         self.row.subscriptions += 1;
         let modseq = self.modseq;
@@ -163,7 +163,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         Ok(())
     }
 
-    /// Takes a name from those that are subscribed; it is one of them.
+    /// Unsubscribes a name, which must be subscribed.
     pub(crate) fn unsubscribe(&mut self, name: &str) {
         self.row.subscriptions = self.row.subscriptions.saturating_sub(1);
         self.work.delete(key::subscription(self.account, name));
@@ -173,7 +173,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         Ok(self.work.bytes(&key::subscription(self.account, name))?.is_some())
     }
 
-    /// Takes a mailbox out of the account, with its metadata; its messages are the caller's business.
+    /// Removes a mailbox and its metadata from the account. The caller must handle its messages.
     pub(crate) fn forget(&mut self, id: MailboxId) -> Result<(), Failure> {
         let row = self.touch(id)?.clone();
         self.work.delete(key::name(self.account, row.parent, &row.leaf));
@@ -183,7 +183,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         self.drop_entries(id)
     }
 
-    /// Takes away what only held mailboxes below it and holds none any more, from `parent` upwards.
+    /// Removes `\Noselect` mailboxes that have no children left, from `parent` upwards.
     pub(crate) fn forget_hollow(&mut self, mut parent: MailboxId) -> Result<(), Failure> {
         while parent != TOP && self.mailbox(parent)?.no_select {
             if !self.work.rows(&key::children(self.account, parent), 1)?.is_empty() {
@@ -196,7 +196,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         Ok(())
     }
 
-    /// What a mailbox is for that is made under a name: a new account's are made under these, and one of them may be made again.
+    /// The special use for a mailbox created under this name. A user may recreate one of a new account's special-use mailboxes.
     pub(crate) fn use_of_name(&self, parent: MailboxId, leaf: &str) -> Result<Option<SpecialUse>, Failure> {
         let named = SpecialUse::ALL.into_iter().find(|special| special.mailbox() == leaf);
         let Some(special) = named.filter(|_| parent == TOP) else {
@@ -207,7 +207,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         Ok((!is_taken).then_some(special))
     }
 
-    /// Writes account and mailboxes and announces the step. Without a call nothing of them changes.
+    /// Writes the account and mailbox rows and publishes the change event. Without this call those rows stay unchanged.
     pub(crate) fn finish(mut self) {
         self.row.modseq = self.modseq;
         self.write();
@@ -220,7 +220,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
         self.work.emit(self.account.0, event.to_bytes());
     }
 
-    /// Writes account and mailboxes without taking a step: for what no client is told.
+    /// Writes the account and mailbox rows without advancing the modseq, for changes that clients are not notified of.
     pub(crate) fn finish_quietly(mut self) {
         self.write();
     }

@@ -1,4 +1,4 @@
-//! Counts what an originator sends to other sites, so that a stolen password does not put the site on block lists.
+//! Rate limits for outbound mail per originator, so that a stolen password does not put the site on block lists.
 
 use minicbor::{Decode, Encode};
 
@@ -10,16 +10,16 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
 use crate::state::due_row;
 
-/// What a message costs, and what its originator may spend.
+/// A message's cost, and its originator's rate limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Allowance {
-    /// As a rule, the number of its recipients.
+    /// Usually the number of its recipients.
     #[n(0)]
     pub cost: u32,
-    /// The most in one hour.
+    /// The hourly limit.
     #[n(1)]
     pub per_hour: u32,
-    /// The most in one day.
+    /// The daily limit.
     #[n(2)]
     pub per_day: u32,
 }
@@ -36,7 +36,7 @@ impl Period {
     }
 }
 
-/// Books a message, and says why it has to be held. Rejects it with `OverQuota` if too much is held already.
+/// Charges a message, and returns the reason to hold it, if any. Rejects it with `OverQuota` if too much is held already.
 pub(crate) fn spend(
     work: &mut Work<'_, '_>,
     originator: &Originator,
@@ -69,7 +69,7 @@ pub(crate) fn spend(
     Ok(exceeded)
 }
 
-/// The originator begins anew.
+/// Resets the originator's rate limit counters.
 pub(crate) fn forget_allowance(work: &mut Work<'_, '_>, originator: &Originator) -> Result<(), Failure> {
     if let Some(row) = work.row::<AllowanceRow>("allowance row", &row_key(originator))? {
         work.delete(row_key(originator));

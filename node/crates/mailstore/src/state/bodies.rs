@@ -1,8 +1,8 @@
-//! Bodies and their references: how the pieces of a new message become a body, and when a body goes.
+//! Bodies and their reference counts: turns the pieces of a new message into a body, and frees unused bodies.
 //!
 //! Invariants
-//! - Every blob that the state refers to is the first piece of a body row or has a piece row: what snapshots carry.
-//! - A body goes with its last reference, in the same command, and all its blobs with it.
+//! - Every blob that the state refers to is the first piece of a body row or has a piece row. Snapshots carry these blobs.
+//! - The command that releases a body's last reference frees the body and all its blobs.
 
 use mail_model::LogIndex;
 use mail_model::limits::MESSAGE_BYTES_MAX;
@@ -32,7 +32,7 @@ pub enum BodySource {
         #[n(1)]
         structure: StructureRow,
     },
-    /// Pieces that came before, under an upload.
+    /// Pieces that were uploaded earlier.
     #[n(1)]
     Upload {
         /// Which upload.
@@ -64,7 +64,7 @@ pub(crate) struct StoredBody {
     pub(crate) facts: BodyFacts,
 }
 
-/// Makes the body of a command available. Until someone refers to it, it has no reference.
+/// Stores or looks up the body of a command. A new body starts with no references.
 pub(crate) fn adopt(work: &mut Work<'_, '_>, source: &BodySource) -> Result<StoredBody, Failure> {
     match source {
         BodySource::Stored { body } => {
@@ -107,7 +107,7 @@ pub(crate) fn adopt(work: &mut Work<'_, '_>, source: &BodySource) -> Result<Stor
 }
 
 fn check(facts: &BodyFacts, structure: &StructureRow) -> Result<(), Rejection> {
-    // Each byte may grow to two on its way to POP3, and a final CRLF may be added.
+    // Each byte may become two in POP3, and a final CRLF may be added.
     let pop3_fits = facts.pop3_size <= facts.size.saturating_mul(2).saturating_add(2);
     let fits = facts.size <= MESSAGE_BYTES_MAX && structure.bytes.len() <= STRUCTURE_BYTES_MAX;
     if !fits {
@@ -143,7 +143,7 @@ fn store(work: &mut Work<'_, '_>, facts: BodyFacts, structure: &StructureRow, pi
     StoredBody { id, facts }
 }
 
-/// The pieces of an upload, which ends by that. Their piece rows stay, but that of the first: the body's own row names it.
+/// Ends an upload and returns its pieces. Their piece rows remain, except for the first piece, which the body row names.
 fn take_upload(work: &mut Work<'_, '_>, upload: UploadId, pieces: u32) -> Result<Vec<Piece>, Failure> {
     let row: Option<UploadRow> = work.row("upload row", &key::upload(upload))?;
     let row = row
@@ -186,7 +186,7 @@ pub(crate) fn body_row(rows: &impl Rows, body: LogIndex) -> Result<BodyRow, Fail
     row.ok_or_else(|| missing("body row"))
 }
 
-/// One more user of a body.
+/// Increments a body's reference count.
 pub(crate) fn reference(work: &mut Work<'_, '_>, body: LogIndex) -> Result<(), Failure> {
     let mut row = body_row(work, body)?;
     row.references += 1;
@@ -194,7 +194,7 @@ pub(crate) fn reference(work: &mut Work<'_, '_>, body: LogIndex) -> Result<(), F
     Ok(())
 }
 
-/// One user less; the last one takes the body along. Returns how many pieces went.
+/// Decrements a body's reference count and frees the body at zero. Returns the number of pieces freed.
 pub(crate) fn release(work: &mut Work<'_, '_>, body: LogIndex) -> Result<usize, Failure> {
     let mut row = body_row(work, body)?;
     row.references = row.references.saturating_sub(1);

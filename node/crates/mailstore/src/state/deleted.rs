@@ -1,8 +1,8 @@
-//! Deleted mail that is kept for undelete (DESIGN M15): how it is entered, found, taken out and dropped.
+//! Deleted mail that is retained for undelete (DESIGN M15): adding, finding, removing and purging it.
 //!
 //! Invariants
-//! - A kept message holds one reference to its body. Whoever takes the message out gets that reference.
-//! - An account above its bound has a due row, and each sweep drops more of its oldest mail.
+//! - A retained message holds one reference to its body. The caller that removes the message takes over that reference.
+//! - An account over its limit has a due row, and each sweep purges more of its oldest mail.
 //! - Nothing here makes a row for an account that is being erased.
 
 use mail_model::{AccountId, DEPTH_MAX, Keyword, MailboxId, ModSeq, Uid};
@@ -18,16 +18,16 @@ use crate::state::messages::cold_row;
 use crate::state::tombstones::put_bare;
 use crate::state::{AccountWork, TOP, due_row, hot_row, keywords_row, mailbox_row, name_of, release};
 
-/// What becomes of deleted mail.
+/// Whether deleted mail is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fate {
-    /// Nothing brings it back.
+    /// It cannot be recovered.
     Gone,
-    /// Undelete keeps it.
+    /// It is retained for undelete.
     Kept,
 }
 
-/// What an account keeps.
+/// Reads the total of an account's retained deleted mail.
 pub(crate) fn deleted_total(rows: &impl Rows, account: AccountId) -> Result<DeletedTotal, Failure> {
     let row = rows.row("total of deleted mail", &key::deleted_total(account))?;
     Ok(row.unwrap_or_default())
@@ -38,12 +38,12 @@ pub(crate) struct Deletion {
     account: AccountId,
     pub(crate) modseq: ModSeq,
     pub(crate) row: DeletionRow,
-    /// What the total of the account counts of its messages.
+    /// The amount of its messages that the account's total currently includes.
     counted: Amount,
 }
 
 impl Deletion {
-    /// The deletion that a change has made, if it is still kept.
+    /// Opens the deletion made by a change, if it is still retained.
     pub(crate) fn open(rows: &impl Rows, account: AccountId, modseq: ModSeq) -> Result<Option<Self>, Failure> {
         let row = rows.row("deletion row", &key::deletion(account, modseq))?;
         Ok(row.map(|row| Self::new(account, modseq, row)))
@@ -123,7 +123,7 @@ impl Deletion {
         self.row.left = self.row.left.minus(Amount::of(hot));
     }
 
-    /// Writes what is left of it, and the total of its account. It ends here if no message is left.
+    /// Writes the deletion and its account's total. Removes the deletion if no message is left.
     pub(crate) fn close(self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
         let mut total = deleted_total(work, self.account)?;
         total.mail = total.mail.minus(self.counted.minus(self.row.left));
@@ -142,20 +142,20 @@ impl Deletion {
     }
 }
 
-/// The hot row within the row of an expunged message that is kept.
+/// Decodes the hot row from the row of a retained expunged message.
 pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
     let kept: KeptRows = codec::open("deleted message", bytes)?;
     Ok(HotRow::from_bytes(&kept.hot)?)
 }
 
-/// Drops kept mail for one entry, until a goal is reached or the entry has done enough.
+/// Purges retained mail within one entry, until it reaches a goal or uses up the entry's row budget.
 #[derive(Default)]
 pub(crate) struct Dropper {
     /// Rows and pieces that the entry may still remove.
     rows: usize,
-    /// What has to go still, as the bound of an account counts it.
+    /// The amount by which the account still exceeds its limit.
     surplus: Amount,
-    /// Bytes of bodies that have to go.
+    /// The body bytes to free.
     wanted_bytes: u64,
     /// Messages that were dropped.
     pub(crate) messages: u64,
@@ -164,7 +164,7 @@ pub(crate) struct Dropper {
 }
 
 impl Dropper {
-    /// Ends when bodies of so many bytes are gone.
+    /// Stops once `wanted_bytes` of bodies are freed.
     pub(crate) fn freeing(wanted_bytes: u64) -> Self {
         Self {
             rows: SWEEP_ROWS,
@@ -188,7 +188,7 @@ impl Dropper {
         while deletion.row.left.messages > 0 && self.goes_on() {
             let messages = deletion.messages(work, deletion.row.from_uid, page)?;
             if messages.is_empty() {
-                // The erasure of the account has taken them.
+                // The erasure of the account has removed them.
                 deletion.row.left = Amount::default();
             }
             for (uid, hot) in messages {
@@ -216,7 +216,7 @@ impl Dropper {
     }
 }
 
-/// Drops the oldest of what an account keeps beyond its bound, in at most `rows` rows. Leaves the rest to a sweep.
+/// Purges an account's oldest deleted mail beyond its limit, in at most `rows` rows. Leaves the rest to a sweep.
 pub(crate) fn trim_deleted(
     work: &mut Work<'_, '_>,
     account: AccountId,
@@ -245,7 +245,8 @@ pub(crate) fn trim_deleted(
 }
 
 impl AccountWork<'_, '_, '_> {
-    /// Expunges messages and keeps them. Their tombstones are bare at once: sessions read the kept rows (DESIGN M11).
+    /// Expunges messages and retains them for undelete. Their tombstones are bare at once: sessions read the retained rows
+    /// (DESIGN M11).
     pub(crate) fn expunge_and_keep(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)]) -> Result<(), Failure> {
         if found.is_empty() {
             return Ok(());
@@ -277,7 +278,7 @@ impl AccountWork<'_, '_, '_> {
         self.enter(&deletion, 2 * found.len() + SWEEP_ROWS)
     }
 
-    /// Keeps a mailbox that this command is about to delete. No row of its messages is touched.
+    /// Retains a mailbox that this command is about to delete. No row of its messages is touched.
     pub(crate) fn keep_mailbox(&mut self, mailbox: MailboxId, held: Amount) -> Result<(), Failure> {
         let deletion = DeletionRow {
             is_of_mailbox: true,
@@ -308,7 +309,7 @@ impl AccountWork<'_, '_, '_> {
         })
     }
 
-    /// Enters the deletion of this command, and drops at most `rows` rows of older ones for it.
+    /// Records this command's deletion, and purges at most `rows` rows of older ones to stay within the limit.
     fn enter(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
         let (account, modseq) = (self.account, self.modseq);
         let mut total = deleted_total(self.work, account)?;

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - An account without such a mailbox gets one, and is subscribed to it (incident i19).
-//! - Nothing here refuses a delivery: whatever stands in the way means INBOX (incident i24).
+//! - Nothing here rejects a delivery: on any obstacle the message goes to INBOX (incident i24).
 
 use mail_model::{MailboxId, SpecialUse};
 
@@ -28,7 +28,7 @@ impl AccountWork<'_, '_, '_> {
                 Err(Failure::Rejected(_)) => return Ok(None),
                 created => created?,
             },
-            // It was deleted while mailboxes lay below it.
+            // It was deleted while it had children.
             Some(id) if self.mailbox(id)?.no_select && !self.is_restored(id)? => {
                 let row = self.touch(id)?;
                 (row.no_select, row.special_use) = (false, special);
@@ -37,7 +37,7 @@ impl AccountWork<'_, '_, '_> {
             // Its owner has made it Trash.
             Some(_) => return Ok(None),
         };
-        // Some mail programs show only what is subscribed.
+        // Some mail clients show only subscribed mailboxes.
         self.subscribe_if_it_can(name)?;
         Ok(Some(id))
     }

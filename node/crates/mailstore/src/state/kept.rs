@@ -1,4 +1,4 @@
-//! The allowance for the bodies of expunged messages (DESIGN M11). No quota counts them, so they need a bound of their own.
+//! The retention allowance for the bodies of expunged messages (DESIGN M11). No quota counts them, so they need their own limit.
 //!
 //! Invariants
 //! - No command takes an account above its allowance, or further above it. No expunge is refused for that.
@@ -13,7 +13,7 @@ use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{AccountWork, drop_kept_body};
 
 impl AccountWork<'_, '_, '_> {
-    /// Counts the messages that this command has expunged, and gives up the oldest bodies beyond the allowance.
+    /// Counts the messages that this command has expunged, and releases the oldest bodies beyond the allowance.
     pub(super) fn keep(&mut self, mailbox: MailboxId, gone: &[(Uid, HotRow)], leaving: Leaving) -> Result<(), Failure> {
         let (level, now) = (self.work.level(), self.modseq);
         if level < Level::ACCOUNT_RULES || gone.is_empty() {
@@ -28,7 +28,7 @@ impl AccountWork<'_, '_, '_> {
         }
         let untrimmed = total.bytes;
         total.since = self.trim(&mut total.bytes, total.since, gone.len() + SWEEP_ROWS)?;
-        // One large message can outweigh more small ones than an entry may give up. Then it goes itself.
+        // One large message can outweigh more small ones than an entry may release. Then its own body is released.
         self.trim(&mut total.bytes, now, gone.len())?;
         self.row.kept = (total.bytes > 0).then_some(total);
         if total.bytes < untrimmed {
@@ -37,7 +37,7 @@ impl AccountWork<'_, '_, '_> {
         Ok(())
     }
 
-    /// Gives up at most `most` bodies from the change `since` on, until `bytes` fit. Returns the change that it has reached.
+    /// Releases at most `most` bodies from the change `since` on, until `bytes` fit. Returns the modseq reached.
     fn trim(&mut self, bytes: &mut u64, mut since: ModSeq, most: usize) -> Result<ModSeq, Failure> {
         let allowance = self.row.remains_allowance();
         let enough = bytes.saturating_sub(allowance).div_ceil(CHARGED_BYTES_MIN);
@@ -54,7 +54,7 @@ impl AccountWork<'_, '_, '_> {
     }
 }
 
-/// Removes the row of a kept message, if there is one. Returns what it took of the allowance.
+/// Removes the row of a retained message, if there is one. Returns its charge against the allowance.
 pub(super) fn forget_kept(work: &mut Work<'_, '_>, key: Vec<u8>) -> Result<u64, Failure> {
     let Some(row) = work.row::<KeptRow>("kept row", &key)? else {
         return Ok(0);
@@ -63,7 +63,7 @@ pub(super) fn forget_kept(work: &mut Work<'_, '_>, key: Vec<u8>) -> Result<u64, 
     Ok(row.bytes)
 }
 
-/// Gives bytes back to the allowance of an account, unless that is being erased.
+/// Credits bytes to an account's allowance, unless the account is being erased.
 pub(crate) fn credit_kept(work: &mut Work<'_, '_>, account: AccountId, bytes: u64) -> Result<(), Failure> {
     let key = key::account(account);
     if bytes > 0

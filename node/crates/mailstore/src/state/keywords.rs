@@ -1,4 +1,5 @@
-//! Keywords of a mailbox (DESIGN M7): compared without case, first spelling kept, numbered in the order of their coming.
+//! Keywords of a mailbox (DESIGN M7). They are case-insensitive, keep their first spelling, and are numbered in order of first
+//! use.
 
 use mail_model::{AccountId, Keyword, MailboxId};
 
@@ -31,7 +32,7 @@ pub(crate) fn keyword_bits(
     let mut row = keywords_row(work, account, mailbox)?;
     let before = row.keywords.len();
     for keyword in wanted {
-        // A decoded keyword was not checked again; one that is no atom must not reach a client.
+        // Decoding does not validate a keyword, and one that is not an atom must not reach a client.
         Keyword::new(keyword.as_str()).map_err(|_| Rejection::Malformed)?;
         let number = row.keywords.iter().position(|known| known == keyword);
         let number = number.unwrap_or(row.keywords.len());

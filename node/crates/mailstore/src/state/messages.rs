@@ -2,9 +2,9 @@
 //!
 //! Invariants
 //! - Every live message has a hot row, a cold row and one change row at its modseq, and holds one reference to its body.
-//! - An expunged one has a tombstone, a change row at the tombstone's modseq, and keeps its reference until the
-//!   tombstone gives up its body (DESIGN M3, M11). If [undelete keeps](super::deleted) the message, the reference passes there.
-//! - UIDs are given in ascending order and never twice.
+//! - An expunged one has a tombstone and a change row at the tombstone's modseq. It holds its reference until the tombstone
+//!   releases the body (DESIGN M3, M11). If [undelete retains](super::deleted) the message, the reference moves there.
+//! - UIDs are assigned in ascending order and never reused.
 
 use mail_model::{AccountId, EmailId, InternalDate, Keyword, MailboxId, SystemFlags, ThreadId, Uid};
 
@@ -17,12 +17,12 @@ use crate::state::tombstones::due_of;
 use crate::state::{AccountWork, Fate, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference};
 use crate::uid_set::UidSet;
 
-/// How a change row says what happened at its modseq.
+/// The value of a change row, which gives the kind of change at its modseq.
 pub(crate) const CHANGED: &[u8] = &[0];
 /// See [`CHANGED`].
 pub(crate) const EXPUNGED: &[u8] = &[1];
 
-/// A message on its way into a mailbox.
+/// A message to be added to a mailbox.
 pub(crate) struct NewInstance {
     pub(crate) flags: SystemFlags,
     pub(crate) keywords: KeywordBits,
@@ -101,7 +101,8 @@ impl AccountWork<'_, '_, '_> {
         self.insert(to, &hot, &ColdRow { pop3: None, ..cold })
     }
 
-    /// What the target has no room for stays behind: a message has to be able to leave (RFC 3501, section 6.4.7).
+    /// Maps keywords to the target mailbox. Those beyond its limit are dropped, because a message must always be movable (RFC
+    /// 3501, section 6.4.7).
     fn translate(&mut self, from: MailboxId, to: MailboxId, bits: &KeywordBits) -> Result<KeywordBits, Failure> {
         if from == to || bits.is_empty() {
             return Ok(bits.clone());
@@ -111,7 +112,7 @@ impl AccountWork<'_, '_, '_> {
         self.bits_in(to, &keywords)
     }
 
-    /// The numbers of keywords in a mailbox. If it has no room for new ones, those of the ones that it knows.
+    /// Returns the numbers of keywords in a mailbox. If new ones would exceed its limit, returns only the existing ones.
     pub(crate) fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
         match keyword_bits(self.work, self.account, to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
@@ -148,7 +149,7 @@ impl AccountWork<'_, '_, '_> {
         Ok(uid)
     }
 
-    /// Gives a message other flags. Returns whether that changed anything.
+    /// Sets a message's flags. Returns whether they changed.
     pub(crate) fn set_flags(
         &mut self,
         mailbox: MailboxId,
@@ -240,7 +241,7 @@ impl AccountWork<'_, '_, '_> {
     }
 }
 
-/// Moves the counts of a mailbox from flags `before` to flags `after`; a new message had none of the counts before.
+/// Updates a mailbox's counts for a change of flags from `before` to `after`. A new message was not counted before.
 fn count_flags(row: &mut MailboxRow, after: SystemFlags, before: SystemFlags, is_new: bool) {
     let unseen_before = !is_new && !before.contains(SystemFlags::SEEN);
     let deleted_before = !is_new && before.contains(SystemFlags::DELETED);
@@ -294,7 +295,7 @@ pub(crate) fn hot_rows(
     Ok(found)
 }
 
-/// The rows of an expunged message, as long as they are kept (DESIGN M11).
+/// The rows of an expunged message, as long as they are retained (DESIGN M11).
 pub(crate) fn kept_rows(
     rows: &impl Rows,
     account: AccountId,

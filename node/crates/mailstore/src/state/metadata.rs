@@ -1,4 +1,4 @@
-//! Metadata entries and their sums. Entries hang on the id of a mailbox, so a RENAME moves none.
+//! Metadata entries and their sums. Entries are keyed by mailbox id, so a RENAME moves none.
 
 use mail_model::{AccountId, EntryName, Level, MailboxId};
 
@@ -109,7 +109,7 @@ impl AccountWork<'_, '_, '_> {
         Ok(())
     }
 
-    /// Gives a new mailbox each entry of another one for which the account has room.
+    /// Copies each entry of a mailbox to a new one, as far as the account's limits allow.
     pub(crate) fn copy_entries(&mut self, from: MailboxId, to: MailboxId) -> Result<(), Failure> {
         for (_, name, entry) in self.entries_of(from)? {
             if metadata_row(self.work, self.account)?.with(entry).check().is_ok() {

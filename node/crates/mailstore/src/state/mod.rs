@@ -1,4 +1,4 @@
-//! What several commands and queries do with rows: accounts and their mailboxes, messages, bodies, keywords, threads.
+//! Row operations shared by commands and queries: accounts and their mailboxes, messages, bodies, keywords, threads.
 
 mod account_work;
 mod allowance;
@@ -53,8 +53,8 @@ pub(crate) use usual_names::use_of;
 
 use mail_model::MailboxId;
 
-/// Where names begin.
+/// The parent id of top-level mailboxes.
 pub(crate) const TOP: MailboxId = MailboxId(0);
 
-/// The mailbox that every account has and keeps.
+/// The mailbox that every account has and cannot delete.
 pub(crate) const INBOX: MailboxId = MailboxId(1);

@@ -1,9 +1,10 @@
-//! The outbound queue within one command: rows change here, so that lanes, summary and references follow them.
+//! Changes to the outbound queue within one command. All row changes go through here, so that lanes, summary and references stay
+//! consistent.
 //!
 //! Invariants
-//! - A row stands in the lane that [`OutboundRow::place`] names, and in no other.
+//! - A row is in the lane that [`OutboundRow::place`] names, and in no other.
 //! - The summary counts all rows. No row is earlier than the time that it gives for the lane.
-//! - A command that changes the summary announces it.
+//! - A command that changes the summary publishes it as an event.
 
 use crate::codec;
 use crate::event::OUTBOUND_TOPIC;
@@ -12,7 +13,7 @@ use crate::record::{Lane, OutboundMessage, OutboundName, OutboundRow, OutboundSu
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{reference, release};
 
-/// See the module. Nothing is complete before [`OutboundWork::finish`].
+/// One command's changes to the outbound queue. They are incomplete until [`OutboundWork::finish`].
 pub(crate) struct OutboundWork<'w, 't, 'v> {
     pub(crate) work: &'w mut Work<'t, 'v>,
     before: OutboundSummary,
@@ -86,8 +87,8 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         Ok(Some(outcome))
     }
 
-    /// Changes the first row of a lane, and the next, until `step` says no, or none is due by `by_ms`. Returns the names of
-    /// those that it took.
+    /// Applies `step` to a lane's rows in order, until it returns `false` or no row is due by `by_ms`. Returns the names of the
+    /// rows that it accepted.
     pub(crate) fn work_off(
         &mut self,
         lane: Lane,
@@ -98,10 +99,10 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         let Some(known) = self.summary.lane(lane).copied() else {
             return Ok(Vec::new());
         };
-        // The search ends at the last row, and not at the end of all deleted keys behind it.
+        // End the scan at the last row, so that it does not have to skip the deleted keys after it.
         let wanted = usize::try_from(known.rows).map_or(rows_max + 1, |rows| rows.min(rows_max + 1));
         let entries = self.work.rows(&key::lane_from(lane, known.first_ms), wanted)?;
-        // The time is found anew: rows that `step` puts back lower it, and so does the first one that stays.
+        // Recompute `first_ms`: rows that `step` puts back lower it, and so does the first row that stays.
         let mut first_ms = u64::MAX;
         if let Some(known) = self.summary.lane_mut(lane) {
             known.first_ms = first_ms;
@@ -122,7 +123,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         Ok(taken)
     }
 
-    /// A node that the lane is meant for works on it.
+    /// Records that a node that the lane is assigned to is serving it.
     pub(crate) fn mark_served(&mut self, lane: Lane) {
         let now_ms = self.work.now_ms();
         if let Some(known) = self.summary.lane_mut(lane) {
@@ -176,7 +177,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         }
     }
 
-    /// A message has one row less. The last one takes it along.
+    /// Decrements a message's row count, and removes the message at zero.
     fn leave_message(&mut self, name: OutboundName) -> Result<(), Failure> {
         let mut message = outbound_message(self.work, name)?;
         message.rows = message.rows.saturating_sub(1);

@@ -1,7 +1,7 @@
-//! Which deliveries are one message as its client means it (DESIGN M14), also when its attempts come from the queues of other
-//! groups, late and in any order (DESIGN D17). `docs/developer/delivery.md` has the rules.
+//! Duplicate detection: decides which delivery attempts are retries of one message (DESIGN M14). Attempts may also come from
+//! other groups' queues, late and in any order (DESIGN D17). `docs/developer/delivery.md` has the rules.
 //!
-//! Invariant: nothing here looks at more than the row of one recipient and one look of a message.
+//! Invariant: this module reads only the row for one recipient and one delivery key.
 
 use mail_model::AccountId;
 
@@ -17,11 +17,11 @@ use crate::state::due_row;
 pub(crate) struct Attempt {
     /// When it began.
     pub(crate) received_ms: u64,
-    /// When the attempt began by which the client is said to know of the message; `None` if nobody says so.
+    /// Start of the attempt whose reply the client is reported to have received; `None` if there is no such report.
     pub(crate) heard_ms: Option<u64>,
 }
 
-/// A row on its way through a command.
+/// One command's working copy of a delivery row.
 pub(crate) struct Redelivery {
     name: (AccountId, DeliveryKey),
     stored: Option<DeliveryRow>,
@@ -36,19 +36,19 @@ impl Redelivery {
         Ok(Self { name, stored, row })
     }
 
-    /// By which attempt the client knows of this one: as it says itself, or as was closed here.
+    /// Start of the earliest acknowledged attempt that covers this one, taken from the attempt or from the closes recorded here.
     fn heard(&self, attempt: Attempt) -> Option<u64> {
         let closed = self.row.heard.iter().find(|heard| attempt.received_ms <= **heard);
         closed.copied().into_iter().chain(attempt.heard_ms).min()
     }
 
-    /// The delivery that stands for this attempt.
+    /// Returns the stored delivery that this attempt duplicates, if any.
     pub(crate) fn stands_for(&self, attempt: Attempt) -> Option<Placement> {
         let row = &self.row;
         let stands = match self.heard(attempt) {
-            // The client may have sent it again, and is to be told of the first.
+            // This may be a retry, which must get the result of the first delivery.
             None => row.is_open,
-            // What it sent later is another message; what it sent before without knowing what came of it is this one.
+            // An attempt after the acknowledged one is a new message. An earlier, unacknowledged attempt is the same message.
             Some(heard) => {
                 let overlaps = |(first, last): &(u64, u64)| *first <= heard && attempt.received_ms <= *last;
                 row.known.iter().any(overlaps) || self.is_open_up_to(heard)
@@ -61,7 +61,7 @@ impl Redelivery {
         self.row.is_open && self.row.placed.is_some_and(|placed| placed.received_ms <= heard_ms)
     }
 
-    /// The attempt came to what stands for it already. As long as there are attempts, there may be another one.
+    /// Records a duplicate attempt. Extends the window, because more retries may follow.
     pub(crate) fn repeat(&mut self, now_ms: u64, attempt: Attempt) {
         if self.row.is_open {
             self.row.due_ms = self.row.due_ms.max(now_ms.saturating_add(REDELIVERY_MS));
@@ -73,7 +73,7 @@ impl Redelivery {
         }
     }
 
-    /// The attempt placed the message.
+    /// Records that the attempt stored the message.
     pub(crate) fn place(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
         match self.heard(attempt) {
             None => {
@@ -82,7 +82,7 @@ impl Redelivery {
                 self.row.due_ms = now_ms.saturating_add(REDELIVERY_MS);
             }
             Some(heard) => {
-                // A later message of which the client may not know stays open.
+                // A later message whose reply the client may have missed stays open.
                 if !self.row.is_open {
                     self.row.placed = Some(placed);
                 }
@@ -91,14 +91,14 @@ impl Redelivery {
         }
     }
 
-    /// The client knows of this delivery, of which no queue has heard.
+    /// Closes a delivery whose reply the client received, and of which no queue holds an attempt.
     pub(crate) fn close_own(&mut self, delivery: DeliveryId) {
         if self.row.placed.is_some_and(|placed| placed.delivery == delivery) {
             self.row.is_open = false;
         }
     }
 
-    /// The client knows of everything that began up to `heard_ms`; some queue may have more of it.
+    /// Closes all attempts that began up to `heard_ms`. A queue may still hold more of them.
     pub(crate) fn close(&mut self, now_ms: u64, heard_ms: u64) {
         if let Some(placed) = self.row.placed
             && self.is_open_up_to(heard_ms)
@@ -123,7 +123,7 @@ impl Redelivery {
         self.row.keep_until_ms = now_ms.saturating_add(EPISODE_MS);
     }
 
-    /// Writes what has changed. A row that says nothing any more goes.
+    /// Writes the changes. Removes a row that is no longer needed.
     pub(crate) fn write(mut self, work: &mut Work<'_, '_>) {
         let (account, key) = self.name;
         let due = Due::Delivery(account, key);
@@ -215,7 +215,8 @@ mod tests {
 
     #[test]
     fn all_attempts_of_one_episode_place_one_message_in_any_order() {
-        // Attempts at 1, 2 and 3 wait in three queues; the third was heard. At 9 the same is sent on purpose.
+        // Attempts at 1, 2 and 3 wait in three queues; the third was acknowledged. At 9 the same message is sent again on
+        // purpose.
         for order in [[1, 2, 3, 9], [3, 2, 1, 9], [9, 1, 3, 2], [2, 9, 3, 1]] {
             let mut row = empty();
             row.close(0, 3);

@@ -1,4 +1,4 @@
-//! What happens later: the keys of due rows, and the removal of the rows of an erased account.
+//! Deferred work: the keys of due rows, and the removal of an erased account's rows.
 
 use mail_model::{AccountId, LogIndex};
 
@@ -13,8 +13,8 @@ pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
     key::due(due_ms, &codec::seal(due))
 }
 
-/// Removes some rows of an account that is erased: those behind the key `reached`, `most` of them, the pieces of their bodies
-/// counted. Returns the key of the last one, or `None` when no more are left.
+/// Removes up to `most` rows of an erased account, starting after the key `reached`. Freed body pieces count as rows. Returns the
+/// last key removed, or `None` when no more are left.
 pub(crate) fn erase_some(
     work: &mut Work<'_, '_>,
     account: AccountId,
@@ -23,7 +23,7 @@ pub(crate) fn erase_some(
 ) -> Result<Option<Vec<u8>>, Failure> {
     let mut left = most;
     for mut range in key::all_of(account) {
-        // From the beginning, a scan would step over all that went before.
+        // A scan from the start would have to skip all rows removed before.
         range.from = range.from.max(reached.clone());
         for (key, row) in work.rows(&range, left)? {
             let pieces = match body_of(&key, &row)? {

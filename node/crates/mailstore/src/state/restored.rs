@@ -1,8 +1,8 @@
-//! Restored mailboxes: copies from a backup that lie below one marked top mailbox, and go by themselves. From level 10 on.
+//! Restored mailboxes: copies from a backup under one marked top mailbox, which expire automatically. From level 10 on.
 //!
 //! Invariants
-//! - Only a restore puts messages or mailboxes there. So their end loses nothing that the backup does not have.
-//! - Undelete keeps nothing that leaves them.
+//! - Only a restore puts messages or mailboxes there, so their expiry loses nothing that is not in the backup.
+//! - Mail deleted from them is not retained for undelete.
 //! - The account row has their sum, and the quota does not count it.
 
 use std::collections::BTreeMap;
@@ -54,7 +54,7 @@ impl AccountWork<'_, '_, '_> {
     }
 }
 
-/// What the restored ones among all mailboxes of an account hold.
+/// Sums the restored mailboxes of an account.
 pub(crate) fn restored_sum(all: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
     let is_restored = |row: &&MailboxRow| {
         let upwards = std::iter::successors(Some(*row), |row| all.get(&row.parent));
@@ -68,7 +68,7 @@ pub(crate) fn restored_sum(all: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
     })
 }
 
-/// Counts the sum again, after mailboxes have left the restored ones.
+/// Recomputes the sum after mailboxes have left the restored tree.
 pub(crate) fn recount_restored(work: &mut Work<'_, '_>, account: AccountId) -> Result<(), Failure> {
     let mut row = account_row(work, account)?;
     if let Some(restores) = &mut row.restores {

@@ -1,6 +1,6 @@
-//! Whether an account takes more messages: its quota, the bounds for their number, and the overdraft for deleting.
+//! Admission checks for new messages: the quota, the message count limits, and the overdraft for deleting.
 //!
-//! Many mail programs delete by COPY to Trash and EXPUNGE. A full account takes such copies as an *overdraft*, and each deleted
+//! Many mail clients delete by COPY to Trash and EXPUNGE. A full account accepts such copies as an *overdraft*, and each deleted
 //! message pays some of it back.
 //!
 //! Invariants
@@ -16,7 +16,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::Failure;
 use crate::state::{AccountWork, all_mailboxes, is_for_deleted};
 
-/// Checks that an account and one of its mailboxes may have so many messages.
+/// Checks the message counts of an account and one of its mailboxes against their limits.
 pub(crate) fn check_counts(level: Level, in_account: u64, in_mailbox: u64) -> Result<(), Rejection> {
     if level < Level::ACCOUNT_RULES {
         Ok(())
@@ -30,7 +30,7 @@ pub(crate) fn check_counts(level: Level, in_account: u64, in_mailbox: u64) -> Re
 }
 
 impl AccountWork<'_, '_, '_> {
-    /// Why `to` does not take `before` and one more message. That last one may overrun the quota (DESIGN M13).
+    /// Returns why `to` cannot accept `before` plus one more message, if so. That last message may exceed the quota (DESIGN M13).
     pub(crate) fn refusal(&mut self, to: MailboxId, before: Amount) -> Result<Option<Rejection>, Failure> {
         let level = self.work.level();
         if !self.row.has_room_after(level, before) {
@@ -66,13 +66,13 @@ impl AccountWork<'_, '_, '_> {
         Ok(true)
     }
 
-    /// Messages have left the account.
+    /// Reduces the overdraft and the over-quota sent mail by the deleted amount.
     pub(crate) fn pay_back(&mut self, deleted: Amount) {
         let less = |owed: Option<Amount>, paid| {
             owed.map(|owed| owed.minus(paid))
                 .filter(|owed| *owed != Amount::default())
         };
-        // If one message paid both debts, a loop of COPY to Trash and EXPUNGE would make room in Sent for ever.
+        // If one message paid both debts, a loop of COPY to Trash and EXPUNGE would let Sent grow without limit.
         let left = deleted.minus(self.row.overdraft.unwrap_or_default());
         self.row.overdraft = less(self.row.overdraft, deleted);
         self.row.sent_over_quota = less(self.row.sent_over_quota, left);

@@ -1,4 +1,5 @@
-//! The allowance for mail that the owner of a full account writes, from level 4 on. A mail program sends first and saves then.
+//! The over-quota allowance for mail that the owner of a full account writes, from level 4 on. A mail client sends a message
+//! first and saves it afterwards.
 //!
 //! | event | what the account owes |
 //! |---|---|

@@ -1,9 +1,9 @@
-//! Which mailbox has which special use (RFC 6154), from level 3 on. Only choices are stored. The rest follows from the names at
-//! each reading, so no command has to keep it right, and older accounts need no migration.
+//! Assigns special uses to mailboxes (RFC 6154), from level 3 on. Only the user's choices are stored. The rest is derived from
+//! the names on each read, so no command has to maintain it, and older accounts need no migration.
 //!
 //! Invariants
 //! - A use has at most one mailbox. A mailbox may have several uses.
-//! - No mailbox below Trash has a use. Its choices hold again when it is moved back.
+//! - No mailbox below Trash has a use. Its assigned uses apply again when it is moved back.
 
 use std::collections::BTreeMap;
 
@@ -20,12 +20,12 @@ type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Claim {
     Chosen,
-    /// The name that a new account has for it.
+    /// The default name in a new account.
     OwnName,
     UsualName,
     /// Some servers keep all mailboxes there, and an import brings them along.
     UsualNameInInbox,
-    /// It was renamed below level 3 and kept its use. The raise does not leave its owner without one.
+    /// It was renamed below level 3 and kept its use. Raising the level must not take that use from its owner.
     Inherited,
 }
 
@@ -61,13 +61,13 @@ pub(crate) fn is_for_deleted(all: &Mailboxes, id: MailboxId) -> bool {
     upwards(all, id).any(|row| is_trash(row, trash))
 }
 
-/// Whether a mailbox has a use, or a usual name for it. A program that ignores `\Sent` saves into one such as `Sent Items`.
+/// Whether a mailbox has a use, or a well-known name for it. A client that ignores `\Sent` saves into one such as `Sent Items`.
 pub(super) fn is_used_for(all: &Mailboxes, id: MailboxId, special: SpecialUse) -> bool {
     let named = all.get(&id).and_then(by_name);
     named.is_some_and(|(named, _)| named == special) || holders(all).get(&special) == Some(&id)
 }
 
-/// A program that ignores `\Trash` deletes into a mailbox of its own, such as `Deleted Items`.
+/// A client that ignores `\Trash` deletes into a mailbox of its own, such as `Deleted Items`.
 fn is_trash(row: &MailboxRow, holder: Option<MailboxId>) -> bool {
     Some(row.id) == holder || matches!(by_name(row), Some((SpecialUse::Trash, _)))
 }

@@ -6,7 +6,7 @@ use crate::record::{Due, StoredSender, StoredSenderRow};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::due_row;
 
-/// Stores a sender, or extends its time.
+/// Stores a sender, or extends its lifetime.
 pub(crate) fn store_sender(work: &mut Work<'_, '_>, stored: &StoredSender) -> Result<(), Failure> {
     let (key, due) = (key::stored_sender(stored.token), Due::StoredSender(stored.token));
     if let Some(before) = work.row::<StoredSenderRow>("stored sender", &key)? {

@@ -6,8 +6,8 @@
 //! | refers to a reply that still has its slot | of the nearest such reply | its own slot |
 //! | refers to other messages | of the oldest one: as stored below level 4, or as follows from its Message-ID | its own slot |
 //!
-//! Invariant: an account has at most [`REPLY_SLOTS`] such rows. A reply takes the slot from an earlier one. That splits a thread only
-//! if a later message names neither the first message nor any other reply that has a slot.
+//! Invariant: an account has at most [`REPLY_SLOTS`] such rows. A reply evicts the earlier one in its slot. That splits a thread
+//! only if a later message names neither the first message nor any other reply that has a slot.
 
 use mail_model::{AccountId, Level, ThreadId};
 

@@ -1,4 +1,4 @@
-//! The life of a tombstone (DESIGN M3, M11), and the bound for their number.
+//! The lifecycle of a tombstone (DESIGN M3, M11), and the limit on their number.
 //!
 //! | state | other rows | ends |
 //! |---|---|---|
@@ -6,12 +6,12 @@
 //! | bare | change, due; from level 4 on a numbered bare row | after [`TOMBSTONE_MS`], or when too many newer ones came |
 //! | gone | none; `tombstone_floor` of the mailbox is at least its modseq | |
 //!
-//! The tombstone of a message that [undelete keeps](super::deleted) begins bare.
+//! The tombstone of a message that [undelete retains](super::deleted) begins bare.
 //!
 //! Invariants from level 4 on
 //! - An account has one bare tombstone for each [`ALLOWANCE_PER_TOMBSTONE_BYTES`] of its allowance. No command takes it above that
 //!   number, or further above it. Tombstones that became bare below level 4 do not count.
-//! - A state that ends early takes its due row along.
+//! - When a state ends early, its due row is removed too.
 
 use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
 
@@ -24,7 +24,7 @@ use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::kept::forget_kept;
 use crate::state::{AccountWork, due_row, release};
 
-/// What an account counts of its tombstones and deleted mailboxes.
+/// Reads an account's counters for tombstones and deleted mailboxes.
 pub(crate) fn remains_row(rows: &impl Rows, account: AccountId) -> Result<RemainsRow, Failure> {
     Ok(rows.row("remains row", &key::remains(account))?.unwrap_or_default())
 }
@@ -90,7 +90,7 @@ pub(super) fn put_bare(
     Ok(())
 }
 
-/// Removes a bare tombstone whose time has come.
+/// Removes an expired bare tombstone.
 pub(crate) fn drop_tombstone(
     work: &mut Work<'_, '_>,
     account: AccountId,

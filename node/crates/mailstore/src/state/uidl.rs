@@ -1,5 +1,5 @@
-//! UIDLs (DESIGN M9): by default made of UIDVALIDITY and UID, which never change and which no other account of the same name has
-//! had; import may set others.
+//! UIDLs (DESIGN M9). The default is built from UIDVALIDITY and UID, which never change and which no other account of the same
+//! name has had. An import may set other UIDLs.
 
 use mail_model::{AccountId, MailboxId, Uid, UidValidity};
 

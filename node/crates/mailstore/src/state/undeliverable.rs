@@ -1,4 +1,4 @@
-//! Adds and removes undeliverable mail, so that the total and the references to bodies follow.
+//! Adds and removes undeliverable mail, and keeps the total and the body references consistent.
 //!
 //! Invariant: the total counts all rows, and exists only while there are any.
 
@@ -14,7 +14,7 @@ pub(crate) fn undeliverable_total(rows: &impl Rows) -> Result<Amount, Failure> {
         .unwrap_or_default())
 }
 
-/// What would be kept for these recipients of an outbound row. `None` if the message is not lost for any of them.
+/// Builds the undeliverable record for these recipients of an outbound row. `None` if the message is not lost for any of them.
 pub(crate) fn undeliverable_of(rows: &impl Rows, failed: &SomeRecipients) -> Result<Option<Undeliverable>, Failure> {
     let Some(row) = outbound_row(rows, failed.name)? else {
         return Ok(None);
@@ -45,13 +45,13 @@ pub(crate) fn undeliverable_of(rows: &impl Rows, failed: &SomeRecipients) -> Res
     }))
 }
 
-/// Keeps a message from now on.
+/// Stores a message as undeliverable.
 pub(crate) fn keep_undeliverable(work: &mut Work<'_, '_>, mut message: Undeliverable) -> Result<(), Failure> {
     let key = key::undeliverable(OutboundName {
         queued_ms: work.now_ms(),
         ..message.queued_as
     });
-    // Other recipients of the same row may have been kept in the same millisecond.
+    // Other recipients of the same row may have been stored in the same millisecond.
     if let Some(before) = work.row::<Undeliverable>("undeliverable message", &key)? {
         let is_new = |to: &UndeliverableTo| before.recipients.iter().all(|known| known.place != to.place);
         message.recipients.retain(is_new);

@@ -1,5 +1,5 @@
-//! The rows of a deleted mailbox. DELETE removes [`SWEEP_ROWS`] of them, and each sweep as many. If
-//! [undelete keeps](super::deleted) the mailbox, its hot and cold rows stay.
+//! Removes the rows of a deleted mailbox. DELETE and each sweep remove [`SWEEP_ROWS`] of them. If [undelete
+//! retains](super::deleted) the mailbox, its hot and cold rows stay.
 //!
 //! | from level 4 on, a DELETE that | is |
 //! |---|---|
@@ -7,7 +7,7 @@
 //! | leaves rows, while the unswept mailboxes of the account are within its allowance | done, and charged until the last row is gone |
 //! | leaves rows, beyond the allowance | refused; the front node sweeps and tries again |
 //!
-//! Invariant: the unswept mailboxes of an account pass its allowance by one mailbox at most.
+//! Invariant: the unswept mailboxes of an account exceed its retention allowance by at most one mailbox.
 
 use mail_model::{AccountId, Level, MailboxId, ModSeq};
 
@@ -102,7 +102,7 @@ pub(crate) fn sweep_mailbox(
     Ok(true)
 }
 
-/// Removes rows behind the key `reached`. Returns the key of the last one, or `None` when no more are left.
+/// Removes rows after the key `reached`. Returns the last key removed, or `None` when no more are left.
 fn delete_some(
     work: &mut Work<'_, '_>,
     account: AccountId,

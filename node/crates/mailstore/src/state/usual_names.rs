@@ -1,13 +1,13 @@
-//! The names that mail programs give to mailboxes of special use, in many languages.
+//! The names that mail clients give to special-use mailboxes, in many languages.
 //!
-//! Invariant: `apply` reads these lists, so they are part of level 3. More names take a new level and a list of their own.
+//! Invariant: `apply` reads these lists, so they are part of level 3. Adding names requires a new level and a separate list.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use mail_model::SpecialUse;
 
-/// In lower case and NFC. Programs empty Trash and Junk, so words with another common meaning are left out, such as "bin".
+/// In lower case and NFC. Mail clients empty Trash and Junk, so words with another common meaning are left out, such as "bin".
 const NAMES: [(SpecialUse, &str); 5] = [
     (
         SpecialUse::Drafts,
@@ -55,7 +55,7 @@ static USES: LazyLock<BTreeMap<&str, SpecialUse>> = LazyLock::new(|| {
         .collect()
 });
 
-/// The use that a name stands for, in any case.
+/// The special use that a name stands for, ignoring case.
 pub(crate) fn use_of(leaf: &str) -> Option<SpecialUse> {
     USES.get(leaf.to_lowercase().as_str()).copied()
 }

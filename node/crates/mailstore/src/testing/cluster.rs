@@ -18,7 +18,7 @@ use crate::machine::MailMachine;
 use crate::record::{BodyFacts, StructureRow};
 use crate::state::BodySource;
 
-/// See the module.
+/// An in-memory cluster for tests.
 #[derive(Clone)]
 pub struct Cluster {
     /// Injects faults and counts calls.
@@ -48,7 +48,7 @@ impl Cluster {
         (cluster, account)
     }
 
-    /// The same with a policy that keeps no deleted mail.
+    /// Like `with_account`, with a policy that retains no deleted mail.
     pub(crate) async fn without_undelete(id: AccountId) -> (Self, Account) {
         let (cluster, account) = Self::with_account(id).await;
         cluster.store.keep_deleted(false);
@@ -67,7 +67,7 @@ impl Cluster {
         Mailstore::new(self.groups.clone())
     }
 
-    /// Another cluster, with one group as it is now.
+    /// Creates another cluster with a copy of one group's current state.
     pub(crate) fn fork(&self, group: GroupId) -> Self {
         let fork = Self::new(&[group]);
         let (log, blobs) = self.replica(group, |replica| (replica.log.clone(), replica.blobs.clone()));
@@ -78,10 +78,10 @@ impl Cluster {
         fork
     }
 
-    /// The log time of a group goes on.
+    /// Advances the log time of a group.
     ///
     /// # Panics
-    /// When that is for ever.
+    /// If the duration overflows.
     pub fn pass(&self, group: GroupId, time: Duration) {
         let passed = u64::try_from(time.as_millis()).expect("not for ever");
         self.replica(group, |replica| replica.now_ms += passed);
@@ -93,7 +93,7 @@ impl Cluster {
         self.replica(group, |replica| replica.now_ms)
     }
 
-    /// Looks at the replica of a group.
+    /// Runs a closure on the replica of a group.
     pub(crate) fn replica<T>(&self, group: GroupId, look: impl FnOnce(&mut Replica) -> T) -> T {
         self.groups.inner().replica(group, look)
     }
@@ -106,7 +106,7 @@ impl Cluster {
     /// Appends `count` messages that share one body of `bytes`, in one entry.
     ///
     /// # Panics
-    /// When the group does not take them.
+    /// If the group rejects them.
     pub fn fill(&self, account: &Account, mailbox: MailboxId, count: usize, bytes: usize) {
         let (first, record) = inline(&vec![b'x'; bytes]);
         let item = |source| AppendItem {
@@ -137,10 +137,10 @@ impl Cluster {
         self.replica(group, |replica| replica.live_blobs().len())
     }
 
-    /// Nothing is left in a group but the marks of these accounts, which were erased.
+    /// Asserts that a group holds nothing but the markers of these erased accounts.
     ///
     /// # Panics
-    /// When something else is.
+    /// If any other row is left.
     pub fn assert_erased(&self, group: GroupId, accounts: &[AccountId]) {
         let rows = self.replica(group, |replica| replica.rows()).into_iter();
         let left: Vec<_> = rows.map(|(key, _)| key).collect();
@@ -148,10 +148,10 @@ impl Cluster {
         assert_eq!(left, marks);
     }
 
-    /// Puts a small message into the queue of a group, whoever it is for.
+    /// Puts a small message for any recipient into the queue of a group.
     ///
     /// # Panics
-    /// When the group does not take it.
+    /// If the group rejects it.
     pub fn enqueue(&self, source: GroupId, message: &[u8], sender: &str, to: EnqueueFor) {
         let (body, record) = inline(message);
         let command = Enqueue {
@@ -167,16 +167,16 @@ impl Cluster {
         enqueued.expect("queued");
     }
 
-    /// Does what is due in a group by its log time.
+    /// Sweeps what is due in a group by its log time.
     ///
     /// # Panics
-    /// When the group does not take that.
+    /// If a sweep fails.
     pub async fn sweep(&self, group: GroupId) {
         let sweeper = Sweeper::new(self.store.clone());
         sweeper.sweep(group, self.now_ms(group)).await.expect("sweeps");
     }
 
-    /// Uploads that nobody goes on with are given up.
+    /// Asserts that sweeps remove all idle uploads.
     ///
     /// # Panics
     /// When one is left.
@@ -188,16 +188,16 @@ impl Cluster {
         }
     }
 
-    /// How every test ends: nothing is wrong with these accounts, and every body has the references that it counts.
+    /// The final assertion of every test: these accounts are consistent, and every body's reference count is correct.
     ///
     /// # Panics
-    /// When something is.
+    /// If a check finds an inconsistency.
     pub fn check(&self, group: GroupId, accounts: &[AccountId]) {
         self.replica(group, |replica| replica.check(accounts));
     }
 }
 
-/// A message that comes with its command, and the blob of that.
+/// Builds an inline body and its blob.
 fn inline(message: &[u8]) -> (BodySource, Bytes) {
     let record = piece::encode(message, PiecePlace::Whole).expect("one piece");
     let size = message.len() as u64;

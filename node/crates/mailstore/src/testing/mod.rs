@@ -1,7 +1,7 @@
-//! The language in which tests are written, here and in the layer above: replicas of a mail group on memory shelves, a
-//! cluster of such groups behind a [`GroupClient`](replication::GroupClient), and messages.
+//! Test helpers for this crate and the layer above: replicas of a mail group on memory shelves, a cluster of such groups behind a
+//! [`GroupClient`](replication::GroupClient), and messages.
 
-// What only the tests of this crate use.
+// Some helpers are used only by this crate's tests.
 #![cfg_attr(not(test), allow(dead_code))]
 
 mod cluster;
@@ -41,7 +41,7 @@ pub const DATE: InternalDate = InternalDate {
 /// A name of a mailbox.
 ///
 /// # Panics
-/// When it is none.
+/// If the name is invalid.
 #[must_use]
 pub fn name(text: &str) -> MailboxName {
     MailboxName::new(text).expect("a legal name")
@@ -82,7 +82,7 @@ pub fn message(number: u64) -> Vec<u8> {
     .into_bytes()
 }
 
-/// Bytes that do not compress away, of any length.
+/// Returns `len` incompressible bytes.
 #[must_use]
 pub fn noise(len: usize) -> Vec<u8> {
     let mut state = 1_u32;
@@ -94,10 +94,10 @@ pub fn noise(len: usize) -> Vec<u8> {
 }
 
 impl Cluster {
-    /// A body that has arrived for some groups.
+    /// Writes a body to some groups.
     ///
     /// # Panics
-    /// When one of them does not take it.
+    /// If the write fails.
     pub async fn body(&self, groups: &[GroupId], bytes: &[u8]) -> Body {
         let mut writer = self.mailstore().body_writer(groups.iter().copied());
         for chunk in bytes.chunks(100_000) {

@@ -1,4 +1,4 @@
-//! Mail for other sites in few words.
+//! Test helpers for outbound mail.
 
 use mail_model::{Domain, Host, Mailbox, MessageDsn, NodeId, RecipientDsn, ReversePath};
 
@@ -16,7 +16,7 @@ pub const N2: NodeId = NodeId([2; 16]);
 /// A mailbox in a domain.
 ///
 /// # Panics
-/// When it is none.
+/// If the address is invalid.
 #[must_use]
 pub fn mailbox(text: &str) -> Mailbox {
     let (local, domain) = text.rsplit_once('@').expect("an @");
@@ -51,7 +51,7 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
     }
 }
 
-/// A stranger's message that the account [`ANN`] forwards without a copy.
+/// A message from an unauthenticated client that the account [`ANN`] forwards without a copy.
 #[must_use]
 pub fn forwarded(recipients: &[&str]) -> Outgoing {
     let mut mail = outgoing(recipients);
@@ -82,10 +82,10 @@ impl Cluster {
         }
     }
 
-    /// Queues a message for other sites alone. Its client goes on afterwards.
+    /// Queues a message that has only remote recipients, and closes the delivery.
     ///
     /// # Panics
-    /// When it is not taken.
+    /// If it is rejected.
     pub async fn send_out(&self, message: &[u8], outgoing: Outgoing) -> Enqueued {
         let body = self.body(&[outgoing.group], message).await;
         let delivered = self.mailstore().deliver(body, &self.submission(outgoing), &[]).await;

@@ -16,7 +16,7 @@ use crate::rejection::Rejection;
 
 pub(crate) type Replica = MemoryReplica<MailMachine>;
 
-/// See the module.
+/// Typed access to a memory replica.
 pub(crate) trait MailReplica {
     fn apply<C: GroupCommand>(&mut self, command: C, blob: Option<Bytes>) -> Result<C::Reply, Rejection>;
 

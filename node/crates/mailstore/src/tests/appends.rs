@@ -1,4 +1,4 @@
-//! MULTIAPPEND: all messages of a command or none, and nothing left of those that became no messages.
+//! MULTIAPPEND: a command stores all its messages or none, and failed messages leave nothing behind.
 
 use std::time::Duration;
 
@@ -89,7 +89,7 @@ async fn a_refused_command_appends_none_and_frees_all() {
     let (cluster, ann, inbox) = with_inbox().await;
     let rejection = |outcome: Result<_, StoreError>| outcome.map(drop).unwrap_err().rejection();
 
-    // The mailbox goes while the messages come.
+    // The mailbox is deleted while the messages arrive.
     let gone = ann.create(name("gone")).await.unwrap();
     let appending = three(&cluster, &ann, gone).await;
     ann.delete(name("gone")).await.unwrap();

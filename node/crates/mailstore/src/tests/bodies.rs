@@ -1,4 +1,4 @@
-//! The check of a group's bodies: quiet while all is well, and not when anything is.
+//! The check of a group's bodies: it reports every inconsistency, and nothing otherwise.
 
 use mail_model::{LogIndex, MailboxId, SystemFlags};
 

@@ -1,4 +1,4 @@
-//! Deliveries and appended messages: who gets what, what is shared, what is said when a group is not well.
+//! Deliveries and appended messages: recipients, shared bodies, and the errors when a group fails.
 
 use mail_model::{SystemFlags, Uid};
 
@@ -38,7 +38,7 @@ pub(super) fn once() -> Delivery {
 
 const CARL: &str = "carl@test.example";
 
-/// A transaction of a client that sends again when it did not get its reply.
+/// A transaction of a client that retries if it gets no reply.
 fn sent(sender: &str) -> Delivery {
     Delivery {
         sender: Some(sender.to_owned()),
@@ -121,7 +121,7 @@ async fn a_large_message_is_one_body_of_many_pieces_and_reads_back_in_any_range(
         let end = usize::try_from(to).unwrap().min(whole.len());
         assert_eq!(part, whole[usize::try_from(from).unwrap()..end]);
     }
-    // What was too large to keep is read again, and is the same.
+    // A structure that was too large to store is parsed again, with the same result.
     let mut summary = details[0].summary.clone();
     let kept = summary.structure.as_mut().map(|row| std::mem::take(&mut row.bytes));
     assert_eq!(Some(ann.structure(&summary).await.unwrap().into_owned()), kept);
@@ -340,7 +340,7 @@ async fn i07_the_one_inbox_is_never_replaced_by_an_empty_one() {
         .as_ref()
         .unwrap();
     let before = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
-    // Whoever makes the account again, at any node and however often, finds the one that is there.
+    // Creating the account again, on any node and any number of times, finds the existing one.
     let elsewhere = cluster.other_node().account(ANN, ONE);
     cluster.groups.plan(ONE, [Some(Fault::Twice)]);
     assert!(!elsewhere.ensure(Some(7)).await.unwrap());
@@ -370,7 +370,7 @@ async fn m14_a_message_sent_again_after_a_lost_reply_is_stored_once_and_names_th
     let body = cluster.body(&[ONE], &message(1)).await;
     let lost = store.deliver(body, &first, &[to(ANN, ONE)]).await;
     assert_eq!(lost.answers[0].as_ref().unwrap_err().class(), ErrorClass::Uncertain);
-    // Whatever node takes the repetition.
+    // Any node may receive the retry.
     let again = sent(CARL);
     let body = cluster.body(&[ONE], &message(1)).await;
     let repeated = cluster.other_node().deliver(body, &again, &[to(ANN, ONE)]).await;

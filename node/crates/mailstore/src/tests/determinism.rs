@@ -1,4 +1,4 @@
-//! The same log gives the same state, however it is cut into transactions; and no bytes of a log can stop a replica.
+//! The same log gives the same state, however it is split into transactions. No log payload can stop a replica.
 
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -39,7 +39,7 @@ proptest! {
         let answer: Result<Answer<()>, _> = codec::open("reply", &reply);
         if !known {
             prop_assert_eq!(answer, Ok(Answer::Rejected(Rejection::Malformed)));
-            // Only the record that the blob has no user is new, and it stands outside the state.
+            // The only change is the record that frees the blob, which is outside the state.
             prop_assert_eq!(replica.rows(), before);
         }
         replica.check(&[ANN]);

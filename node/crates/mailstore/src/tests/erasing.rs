@@ -118,7 +118,7 @@ async fn an_erased_account_leaves_its_mark_and_nothing_else() {
 #[tokio::test]
 async fn nothing_is_made_for_an_erased_account_and_others_get_their_mail() {
     let (cluster, ann, _) = with_everything().await;
-    // At first nothing but her own row goes, and what is known of her deliveries is still there.
+    // At first only her account row is removed, and her delivery rows still exist.
     for rows in [1, 1_000] {
         cluster.replica(ONE, |replica| assert_eq!(erase_some(replica, ANN, rows), rows > 1));
         let answers = send(&cluster).await;

@@ -1,4 +1,4 @@
-//! A view that begins with what an earlier one has left shows what one that reads everything does.
+//! A view that starts from a cached list shows the same as one that loads the whole mailbox.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, name};
 use crate::{BodySource, IdSeed};
 
 const KEYWORDS: [&str; 3] = ["red", "green", "blue"];
-/// Enough for a mailbox to stay large enough to be kept, whatever a history expunges.
+/// Enough for a mailbox to stay large enough to be cached, whatever a history expunges.
 const MESSAGES: usize = 2 * KEPT_VIEW_MESSAGES_MIN;
 
 #[derive(Clone, Debug)]
@@ -33,7 +33,7 @@ enum Step {
     Select {
         read_only: bool,
     },
-    /// The open view is told what has happened, or what may be told.
+    /// The open view syncs, with or without expunges.
     Sync {
         hold_back: bool,
     },
@@ -105,7 +105,7 @@ fn shown(view: &MailboxView) -> Shown {
         .collect()
 }
 
-/// The messages that one view shows otherwise than another.
+/// The messages that differ between two views.
 fn differences(one: &MailboxView, other: &MailboxView) -> Vec<Uid> {
     let (one, other) = (shown(one), shown(other));
     let uids = one.keys().chain(other.keys()).copied();

@@ -113,7 +113,7 @@ async fn m09_uidl_is_made_of_what_never_changes() {
     cluster.check(ONE, &[ANN]);
 }
 
-/// Mail programs know an account by its address and mailboxes by their names.
+/// Mail clients identify an account by its address and mailboxes by their names.
 #[tokio::test]
 async fn m05_the_next_account_of_an_address_has_numbers_of_its_own() {
     let (cluster, ann) = Cluster::with_account(ANN).await;

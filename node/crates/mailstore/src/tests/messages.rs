@@ -113,7 +113,7 @@ async fn m07_there_is_a_limit_of_keywords_for_a_message_and_for_a_mailbox() {
         .await;
     assert_eq!(rejection(error), Some(Rejection::Limit(LimitKind::KeywordsOfMailbox)));
 
-    // Nothing keeps a message from going there: what has no room stays behind.
+    // Nothing prevents a message from going there: keywords beyond the limit are dropped.
     let archive = ann.mailbox(name("Archive"), Freshness::Latest).await.unwrap().info.id;
     ann.copy(inbox, &all, archive).await.unwrap();
     let set = flags(SystemFlags::NONE, &["k1", "fresh"]);
@@ -243,7 +243,7 @@ async fn m03_a_tombstone_goes_at_its_time_and_the_mailbox_remembers_up_to_where(
         ann.mailbox(inbox, Freshness::Latest).await.unwrap().tombstone_floor,
         expunged_at
     );
-    // Whoever slept for that long is still told.
+    // A client that was idle that long is still notified.
     let updates = view
         .sync(Freshness::Latest, crate::front::Expunges::Tell)
         .await

@@ -1,4 +1,4 @@
-//! The outbound queue: how mail gets in, who may work on it, and what each result leads to.
+//! The outbound queue: queueing, claims, and the effect of each result.
 
 use std::time::Duration;
 
@@ -61,7 +61,7 @@ impl Site {
         entry
     }
 
-    /// The holder has placed the notices that were owed, and has these verdicts for the recipients who waited.
+    /// The holder has sent the owed DSNs, and reports these verdicts for the pending recipients.
     async fn settle(&self, entry: &OutboundEntry, verdicts: &[Verdict]) {
         let claim = entry.row.claim.unwrap();
         let result = |((recipient, _), verdict): ((u16, _), &Verdict)| RecipientResult {
@@ -108,7 +108,7 @@ impl Site {
         }
     }
 
-    /// Each recipient's progress, and whether a notice of it is owed.
+    /// Each recipient's progress, and whether a DSN is owed for it.
     async fn states(&self) -> Vec<(Progress, bool)> {
         let recipients = self.all().await.into_iter().flat_map(|entry| entry.row.recipients);
         recipients.map(|to| (to.progress, to.owed.is_some())).collect()

@@ -1,4 +1,4 @@
-//! Mail comes back from a past state (DESIGN D31): whole, into the right folder, and once. Restored folders go by themselves.
+//! Restores from a past state (DESIGN D31): mail returns intact, into the right folder, and once. Restored folders expire.
 
 use std::time::Duration;
 
@@ -21,7 +21,7 @@ use crate::testing::{ANN, ARCHIVE, Cluster, DATE, ONE, TRASH, flags, message, na
 const DAY: Duration = Duration::from_hours(24);
 const IN_PLACE: RestoreMode = RestoreMode::InPlace { with_copies: false };
 
-/// Shelves with so many bytes left.
+/// Shelves with this many free bytes.
 struct Room(u64);
 
 impl RestoreRoom for Room {

@@ -1,4 +1,4 @@
-//! Full accounts: what they refuse, that they can always delete, and the allowance for kept bodies.
+//! Full accounts: what they reject, that they can always delete, and the allowance for retained bodies.
 
 use std::time::Duration;
 
@@ -67,7 +67,7 @@ async fn an_account_far_over_its_quota_deletes_all_by_copy_and_at_most_triples()
     }
     assert_eq!(row(&cluster).overdraft, None);
     assert_eq!(refusal(ann.copy(TRASH, &span(1, 1), TRASH).await), over);
-    // Taking the copies out of Trash again makes no room for more.
+    // Moving the copies out of Trash does not allow more copies.
     for number in 10..30 {
         ann.copy(own, &span(1, 1), TRASH).await.unwrap();
         ann.move_messages(TRASH, &[uid(number)], ARCHIVE).await.unwrap();

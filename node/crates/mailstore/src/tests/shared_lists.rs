@@ -1,4 +1,4 @@
-//! Sessions share one list of a mailbox, and each client is still told exactly what differs from what it knows.
+//! Sessions share one list of a mailbox, and each client still gets exactly the updates that it lacks.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -18,7 +18,7 @@ use crate::record::KeywordBits;
 use crate::state::INBOX;
 use crate::testing::{ANN, Cluster, Fault, MailReplica, ONE, flags, span};
 
-/// Groups whose replies to queries take a while, and overtake each other.
+/// Groups whose query replies are delayed and reordered.
 struct Distant(Arc<dyn GroupClient>, Mutex<StdRng>);
 
 impl GroupClient for Distant {

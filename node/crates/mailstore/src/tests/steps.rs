@@ -29,7 +29,7 @@ async fn p6_a_large_copy_that_fails_leaves_nothing_or_is_uncertain() {
     }
     let kept = cluster.replica(ONE, |replica| replica.count_rows(0x28));
     assert_eq!(kept, 0, "undelete keeps no copy that was taken back");
-    // Level 3 refuses the first step. A lower one notices it at the second, and takes the first back.
+    // Level 3 rejects the first step. A lower level fails at the second, and rolls the first back.
     for (level, room, entries) in [(Level::RISKY_DRAINS, 1_500, 4), (Level::ACCOUNT_RULES, 10_000, 1)] {
         cluster.set_level(ONE, level);
         ann.set_quota(Some((13_001 + room) * 2_000)).await.unwrap();

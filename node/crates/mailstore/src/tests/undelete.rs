@@ -1,4 +1,4 @@
-//! Deleted mail comes back (DESIGN M15): whole, into the right folder, and once. What is kept is bounded, and goes in the end.
+//! Undelete (DESIGN M15): mail returns intact, into the right folder, and once. Retained mail is bounded, and eventually purged.
 
 use std::time::Duration;
 
@@ -144,7 +144,7 @@ async fn folders_come_back_with_those_below_them_and_follow_a_rename() {
     for text in ["Work", "Job"] {
         assert_eq!(selected(&ann, &of(text)).await, "Job:1 Job/2025:1 Job/2025/Empty:0");
     }
-    // So some mail programs delete a folder.
+    // This is how some mail clients delete a folder.
     ann.rename(name("Job"), name("Trash/Job")).await.unwrap();
     ann.delete(name("Trash/Job")).await.unwrap();
     assert_eq!(selected(&ann, &of("Job")).await, "Job:2 Job/2025:1 Job/2025/Empty:0");

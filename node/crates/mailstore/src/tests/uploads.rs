@@ -1,4 +1,4 @@
-//! Uploads: large messages on their way in, and what becomes of those that never arrive.
+//! Uploads of large messages, and the cleanup of unfinished ones.
 
 use std::time::Duration;
 
@@ -31,7 +31,7 @@ async fn an_upload_that_nobody_finishes_is_swept_after_an_idle_hour_of_log_time(
     let mut writer = cluster.mailstore().body_writer([ONE]);
     for _ in 0..4 {
         writer.push(&noise(300_000)).await.unwrap();
-        // Pieces are on their way by themselves: let them arrive before time goes on.
+        // Pieces are sent in the background: let them arrive before advancing time.
         for _ in 0..8 {
             tokio::task::yield_now().await;
         }

@@ -1,4 +1,4 @@
-//! Sender and subject of kept messages, as people read them.
+//! Sender and subject of deleted messages, decoded for display.
 
 use mail_message::{EnvelopeAddress, RawText, StructureReader, StructureRow, decode_text, fold};
 use mail_model::LogIndex;
@@ -7,7 +7,7 @@ use crate::front::{Account, Freshness, StoreError};
 use crate::limits::DETAILS_PER_QUERY;
 use crate::query::GetStructures;
 
-/// What the header of a message says, decoded. Strangers wrote it.
+/// The decoded From and Subject of a message. This is untrusted input.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Headline {
     /// The From field, as in `Ann <ann@example.org>`.
@@ -17,7 +17,7 @@ pub struct Headline {
 }
 
 impl Account {
-    /// Whether each body has these texts in its sender and its subject, in any case.
+    /// For each body, whether its sender and subject contain these texts, ignoring case.
     pub(in crate::front) async fn fitting(
         &self,
         bodies: &[LogIndex],
@@ -33,7 +33,7 @@ impl Account {
         self.headlines(bodies, fits).await
     }
 
-    /// What `make` makes of the headline of each body, in their order. A body that is gone has an empty one.
+    /// Maps the headline of each body through `make`, in order. A body that is gone has an empty headline.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -44,7 +44,7 @@ impl Account {
             let query = GetStructures { bodies: bodies.clone() };
             for (body, row) in bodies.into_iter().zip(self.ask(Freshness::Seen, query).await?) {
                 let bytes = match row {
-                    // It was too large to keep.
+                    // The structure was too large to store.
                     Some(row) if row.bytes.is_empty() => {
                         match Box::pin(self.read_structure(body, StructureReader::default())).await {
                             Err(StoreError::Expunged) => None,
@@ -60,7 +60,7 @@ impl Account {
         Ok(made)
     }
 
-    /// The headline of a body that cannot be read. That of an unusual message is in no row, and is empty then.
+    /// Returns the headline of an unreadable body. It is empty if the message's structure was too large to store.
     pub async fn headline_if_known(&self, body: LogIndex) -> Headline {
         let headlines = self.headlines(&[body], |headline| headline).await;
         headlines.ok().and_then(|mut one| one.pop()).unwrap_or_default()

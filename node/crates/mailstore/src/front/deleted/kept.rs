@@ -1,4 +1,4 @@
-//! Reads all that an account keeps for undelete, and where it still has copies of that.
+//! Reads the mail that an account retains for undelete, and finds its remaining copies in mailboxes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,14 +10,14 @@ use crate::query::{DeletedMessage, GetDeleted};
 use crate::record::MailboxPlace;
 use crate::rejection::Rejection;
 
-/// One kept message.
+/// One message that is retained for undelete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DeletedMail {
     /// When it was deleted, in milliseconds since 1970.
     pub deleted_ms: u64,
-    /// It went with its mailbox.
+    /// It was deleted with its mailbox.
     pub is_of_mailbox: bool,
-    /// What it is.
+    /// The message.
     pub message: DeletedMessage,
     pub(super) deletion: ModSeq,
     /// Its index in [`Kept::places`].
@@ -32,7 +32,7 @@ pub(super) struct Removal {
     pub(super) place: usize,
 }
 
-/// All that an account keeps, the oldest deletion first.
+/// All mail that an account retains for undelete, oldest deletion first.
 #[derive(Default)]
 pub(super) struct Kept {
     pub(super) places: Vec<MailboxPlace>,
@@ -75,13 +75,13 @@ impl Account {
 
     /// The names of the mailboxes that have messages with these bodies.
     ///
-    /// A message may move meanwhile into a mailbox that was read already. So it looks again at what has been added.
+    /// A message may move concurrently into a mailbox that was already scanned, so this rescans newly added messages.
     pub(super) async fn copies(&self, bodies: &BTreeSet<LogIndex>) -> Result<BTreeMap<String, Bodies>, StoreError> {
         let (mut found, mut read_to) = (BTreeMap::<String, Bodies>::new(), BTreeMap::new());
         for _ in 0..COPIES_LOOKS_MAX {
             let mut is_new = false;
             let list = self.list(Freshness::Latest).await?;
-            // A copy in a restored mailbox will not stay.
+            // A copy in a restored mailbox does not count, because it will expire.
             for info in list.ordinary().cloned().collect::<Vec<_>>() {
                 let from = read_to.insert(info.id, info.uid_next).unwrap_or(1);
                 if from < info.uid_next && !bodies.is_empty() {

@@ -1,6 +1,7 @@
-//! Undelete (DESIGN M15): deleting so that mail is kept, bringing it back, and dropping it.
+//! Undelete (DESIGN M15): retains deleted mail, recovers it and purges it.
 //!
-//! Invariant: each step is one entry, and passes over what is no longer kept. So whoever was interrupted selects again and goes on.
+//! Invariant: each step is one entry, and skips mail that is no longer retained. An interrupted caller can select again and
+//! resume.
 
 mod headline;
 mod kept;
@@ -21,19 +22,19 @@ use crate::limits::{COMMAND_WITHIN, MESSAGES_PER_COMMAND, SWEEPS_PER_TURN};
 use crate::query::GetOldestDeleted;
 use crate::record::{Amount, DeletedName};
 
-/// How far a change to many kept messages has come.
+/// The progress of a bulk operation on deleted messages.
 #[derive(Debug)]
 pub struct Stepped {
     /// The messages that it has changed.
     pub done: Amount,
     /// The entries that took effect.
     pub steps: usize,
-    /// Whether the time was over before all was done; or the error of the last step.
+    /// Whether the deadline passed with work remaining, or the error of the last step.
     pub has_more: Result<bool, StoreError>,
 }
 
 impl Mailstore {
-    /// Says whether the policy keeps what sessions of this node delete. It does until this is called.
+    /// Sets whether mail deleted by this node's sessions is retained for undelete. The default is `true`.
     pub fn keep_deleted(&self, keeps: bool) {
         self.inner.keeps_deleted.store(keeps, Ordering::Relaxed);
     }
@@ -44,7 +45,7 @@ impl Mailstore {
         self.client().level(group) >= Level::UNDELETE
     }
 
-    /// When the oldest mail that a group keeps was deleted, in milliseconds since 1970. The answer may be slightly old.
+    /// Returns the deletion time of the oldest mail that a group retains, in milliseconds since 1970. It may be slightly stale.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -55,8 +56,8 @@ impl Mailstore {
         Ok(self.ask(group, Token::default(), GetOldestDeleted {}).await?.0)
     }
 
-    /// Drops the oldest mail that a group keeps, in at most [`SWEEPS_PER_TURN`] entries. Returns what they have dropped, and the
-    /// error that ended them. Cancel safe.
+    /// Purges a group's oldest deleted mail, in at most [`SWEEPS_PER_TURN`] entries. Returns what was purged, and the error that
+    /// stopped it, if any. Cancel safe.
     pub async fn drop_deleted(&self, group: GroupId, goal: DropDeleted) -> (Dropped, Result<(), StoreError>) {
         let mut all = Dropped::default();
         for _ in 0..SWEEPS_PER_TURN {
@@ -78,7 +79,7 @@ impl Mailstore {
 }
 
 impl Account {
-    /// Runs a command that deletes, so that the mail is kept if policy and level allow that.
+    /// Runs a deleting command, and retains the mail if the policy and the level allow it.
     pub(super) async fn run_deleting<C>(&self, command: C) -> Result<C::Reply, StoreError>
     where
         C: Deleting,
@@ -91,7 +92,7 @@ impl Account {
         }
     }
 
-    /// Brings back what [`Account::select_deleted`] has found. It begins no further step after `until`. Cancel safe.
+    /// Recovers what [`Account::select_deleted`] found. Starts no further step after `until`. Cancel safe.
     pub async fn undelete(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
         let account = self.id();
         let step = |folder: &DeletedFolder, names| Undelete {
@@ -102,7 +103,7 @@ impl Account {
         self.in_steps(selection, until, step).await
     }
 
-    /// Drops for ever what [`Account::select_to_forget`] has found, in the same way.
+    /// Permanently purges what [`Account::select_to_forget`] found, in steps like [`Account::undelete`].
     pub async fn forget_deleted(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
         let account = self.id();
         let step = |_: &DeletedFolder, names| ForgetDeleted { account, names };

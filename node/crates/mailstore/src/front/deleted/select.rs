@@ -1,8 +1,8 @@
-//! Selects kept mail for an administrator, and decides into which folder it belongs.
+//! Selects deleted mail for an administrator, and determines its target folder.
 //!
 //! Invariants
 //! - A selection for undelete has one copy of a message, and none if the account still has one.
-//! - What is kept is read before the mailboxes. So a message that another undelete brings back meanwhile is seen in one of the two.
+//! - Deleted mail is read before the mailboxes, so a message that a concurrent undelete recovers is seen in one of the two.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,49 +16,49 @@ use crate::record::{Amount, DeletedName, MailboxPlace};
 use crate::rejection::{LimitKind, Rejection};
 use crate::state::use_of;
 
-/// Which kept mail is meant. All conditions have to hold.
+/// A filter on deleted mail. All conditions must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeletedFilter {
-    /// Mail of this folder and those below it, by the name that it has now or had then. `A` also finds `Trash/A`, which then
-    /// comes back as `A`.
+    /// Mail of this folder and its subfolders, by current or former name. `A` also matches `Trash/A`, which is then recovered as
+    /// `A`.
     pub folder: Option<MailboxName>,
     /// Mail that was deleted at this time or later, in milliseconds since 1970.
     pub since_ms: Option<u64>,
     /// Mail that was deleted before this time.
     pub before_ms: Option<u64>,
-    /// A part of the From field, in any case.
+    /// A substring of the From field, ignoring case.
     pub from: Option<String>,
-    /// A part of the Subject field, in any case.
+    /// A substring of the Subject field, ignoring case.
     pub subject: Option<String>,
-    /// Expunged drafts, too. Mail programs expunge one each time that they save the next.
+    /// Includes expunged drafts. Mail clients expunge a draft each time they save a new version.
     pub with_drafts: bool,
-    /// A copy counts as a double only if it is in the same folder.
+    /// A copy counts as a duplicate only if it is in the same folder.
     pub with_copies: bool,
     /// The mail goes here instead of into `folder`. Without a `folder`, all folders go below this one.
     pub to: Option<MailboxName>,
 }
 
-/// What a filter has found.
+/// The deleted mail that matches a filter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeletedSelection {
     /// Ordered by name.
     pub folders: Vec<DeletedFolder>,
     /// Drafts that were left out.
     pub drafts: u64,
-    /// The folders that still have copies of messages that match, each with their number.
+    /// The folders that still have copies of matching messages, with the count for each.
     pub still_there: BTreeMap<String, u64>,
 }
 
-/// The selected mail that belongs into one folder.
+/// The selected mail for one target folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeletedFolder {
-    /// The name that it has now, or gets again.
+    /// Its current name, or the name under which it is recreated.
     pub name: MailboxName,
     /// Whether the account has it.
     pub exists: bool,
-    /// Change and time, in milliseconds since 1970, of each selected DELETE of it.
+    /// Modseq and time, in milliseconds since 1970, of each selected DELETE of it.
     pub removals: Vec<(ModSeq, u64)>,
-    /// In the order that they had.
+    /// In their original order.
     pub mail: Vec<DeletedMail>,
 }
 
@@ -83,16 +83,16 @@ impl DeletedFolder {
     }
 }
 
-/// What follows from one [`MailboxPlace`] for a selection.
+/// How a selection treats one [`MailboxPlace`].
 struct Home {
-    /// Where its mail goes.
+    /// The target mailbox.
     name: MailboxName,
     is_selected: bool,
     is_trash: bool,
     is_drafts: bool,
 }
 
-/// What is kept, with all that a selection has to know of the folders.
+/// The deleted mail, with the folder information that a selection needs.
 struct Survey {
     kept: Kept,
     /// One for each of the places.
@@ -101,7 +101,7 @@ struct Survey {
 }
 
 impl Account {
-    /// What [`Account::undelete`] would bring back. Reads a row for each kept message and for each message of the account.
+    /// Selects the mail for [`Account::undelete`]. Reads one row for each deleted message and each message of the account.
     ///
     /// # Errors
     /// See [`StoreError`]; `Limit(NameLength)` if `to` makes a name too long.
@@ -114,7 +114,7 @@ impl Account {
         mail.retain(|mail| filter.with_drafts || !is_draft(mail));
         let drafts = (with_drafts - mail.len()) as u64;
 
-        // COPY to Trash, EXPUNGE and emptying Trash leave two copies. The one from its own folder is the better.
+        // COPY to Trash, EXPUNGE and emptying Trash leave two copies. Prefer the one from the original folder.
         let identity = |mail: &DeletedMail| (mail.message.body, filter.with_copies.then_some(&home(mail).name));
         mail.sort_unstable_by_key(|mail| {
             let rank = (home(mail).is_trash, Reverse(mail.deletion), mail.message.uid);
@@ -150,7 +150,7 @@ impl Account {
         })
     }
 
-    /// What [`Account::forget_deleted`] would drop: all that matches, drafts too, and every other kept copy of that.
+    /// Selects the mail for [`Account::forget_deleted`]: all matches, including drafts, and every other deleted copy of them.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -193,7 +193,7 @@ impl Account {
         Ok(Survey { kept, homes, list })
     }
 
-    /// The kept messages that meet the conditions of a filter.
+    /// Returns the deleted messages that match a filter.
     async fn matching(&self, survey: &Survey, filter: &DeletedFilter) -> Result<Vec<DeletedMail>, StoreError> {
         let is_meant = |mail: &&DeletedMail| survey.homes[mail.place].is_selected && filter.covers(mail.deleted_ms);
         let mut mail: Vec<_> = survey.kept.mail.iter().filter(is_meant).copied().collect();
@@ -206,7 +206,8 @@ impl Account {
 }
 
 impl DeletedFilter {
-    /// Where the mail of a folder goes; `None` if the filter does not mean that folder. `in_trash` is what follows Trash in `name`.
+    /// Returns the target for a folder's mail; `None` if the filter excludes the folder. `in_trash` is what follows Trash in
+    /// `name`.
     fn target(
         &self,
         name: &MailboxName,
@@ -218,7 +219,7 @@ impl DeletedFilter {
         let Some(folder) = &self.folder else {
             return Some(moved(&format!("{SEPARATOR}{name}")));
         };
-        // Many mail programs move a folder into Trash before they delete it. Its owner knows it by the name before that.
+        // Many mail clients move a folder into Trash before they delete it. The user knows it by its earlier name.
         let before_trash = in_trash.and_then(|rest| rest.strip_prefix(SEPARATOR));
         if let Some(rest) = before_trash.and_then(|before| within(before, folder.as_str())) {
             return Some(joined(self.to.as_ref().unwrap_or(folder), rest));
@@ -237,7 +238,7 @@ impl DeletedFilter {
 }
 
 impl Survey {
-    /// Sorts mail into its folders, and adds the deleted folders that the filter means.
+    /// Groups mail by folder, and adds the deleted folders that match the filter.
     fn by_folder(&self, filter: &DeletedFilter, mut mail: Vec<DeletedMail>) -> Vec<DeletedFolder> {
         let selectable = self.list.mailboxes.iter().filter(|info| !info.no_select);
         let existing: BTreeSet<_> = selectable.map(|info| info.name.as_str()).collect();
@@ -264,11 +265,11 @@ impl Survey {
     }
 }
 
-/// The names of the mailboxes, and of the deleted ones that are kept. So what left a mailbox before a RENAME and a DELETE joins
-/// the rest of it.
+/// Returns the latest names of all mailboxes, including retained deleted ones. Mail expunged before a RENAME and a DELETE thus
+/// goes to the same folder as the rest of that mailbox.
 fn last_names(list: &MailboxList, kept: &Kept) -> BTreeMap<MailboxId, String> {
     let mut names = BTreeMap::from_iter(list.mailboxes.iter().map(|info| (info.id, info.name.clone())));
-    // The mailboxes above a deleted one were deleted later, if at all.
+    // The ancestors of a deleted mailbox were deleted later, if at all.
     let mut removals = Vec::from_iter(kept.removals.values());
     removals.sort_unstable_by_key(|removal| Reverse(removal.deletion));
     for place in removals.into_iter().map(|removal| &kept.places[removal.place]) {
@@ -278,7 +279,7 @@ fn last_names(list: &MailboxList, kept: &Kept) -> BTreeMap<MailboxId, String> {
     names
 }
 
-/// The name that a mailbox has among `names`. If it has none: its old name, below the nearest mailbox above it that has one.
+/// Returns a mailbox's name in `names`. If it has none, returns its old name under the nearest ancestor that has one.
 fn present_name(place: &MailboxPlace, names: &BTreeMap<MailboxId, String>) -> MailboxName {
     let leaves: Vec<_> = place.name.split(SEPARATOR).collect();
     let ids = place.above.iter().chain([&place.mailbox]);
@@ -297,7 +298,7 @@ fn within<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
     (rest.is_empty() || rest.starts_with(SEPARATOR)).then_some(rest)
 }
 
-/// The same for a folder with a usual name for a use, at the top or directly below INBOX.
+/// Like `within`, for a folder with a well-known special-use name, at the top level or directly below INBOX.
 fn within_usual_name(name: &str, special: SpecialUse) -> Option<&str> {
     let in_inbox = within(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
     let name = in_inbox.unwrap_or(name);

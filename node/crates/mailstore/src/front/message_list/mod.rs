@@ -153,7 +153,7 @@ struct Slot {
     chunk: Arc<Chunk>,
 }
 
-/// See the module. Positions count from 0.
+/// A copy-on-write list of messages in UID order. Positions count from 0.
 #[derive(Clone, Debug, Default)]
 pub struct MessageList {
     slots: Arc<[Slot]>,
@@ -195,7 +195,7 @@ impl MessageList {
     #[must_use]
     pub fn get(&self, at: usize) -> Option<ViewEntry<'_>> {
         let behind = self.len.checked_sub(at)?.checked_sub(1)?;
-        // The messages before and behind it need so many chunks at least. If the chunks are full, that leaves one or two.
+        // The messages before and after it each need a minimum number of chunks. With full chunks, one or two candidates remain.
         let slots = &self.slots[at / LIST_CHUNK_MESSAGES..self.slots.len() - behind / LIST_CHUNK_MESSAGES];
         let slot = &slots[slots[1..].partition_point(|slot| slot.start <= at)];
         Some(slot.chunk.entry(at - slot.start))
@@ -332,7 +332,7 @@ fn remove(slots: &mut Vec<Slot>, uid: Uid) {
     }
 }
 
-/// The rest of a list: it begins with message `at` of the first slot.
+/// The remainder of a list, starting at message `at` of the first slot.
 struct Cursor<'a> {
     slots: &'a [Slot],
     at: usize,
@@ -368,7 +368,7 @@ impl<'a> Cursor<'a> {
     }
 }
 
-/// Makes a list of messages that come in the order of UIDs.
+/// Builds a list from messages in UID order.
 #[derive(Default)]
 pub(super) struct ListBuilder {
     slots: Vec<Slot>,
@@ -378,7 +378,7 @@ pub(super) struct ListBuilder {
 }
 
 impl ListBuilder {
-    /// So many more messages will come.
+    /// Reserves capacity for `messages` more messages.
     pub(super) fn reserve(&mut self, messages: usize) {
         let messages = messages.min(LIST_CHUNK_MESSAGES - self.uids.len());
         self.uids.reserve_exact(messages);

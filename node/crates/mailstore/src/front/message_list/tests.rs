@@ -15,7 +15,7 @@ fn entry(number: u32, flags: SystemFlags) -> ViewEntry<'static> {
 }
 
 impl MessageList {
-    /// So many messages without flags, from UID 1 on.
+    /// A list of `messages` messages without flags, from UID 1 on.
     fn plain(messages: usize) -> Self {
         let mut builder = ListBuilder::default();
         for number in 1..=messages as u32 {
@@ -24,7 +24,7 @@ impl MessageList {
         builder.finish()
     }
 
-    /// The bytes that some lists take together. What they share counts once.
+    /// The total memory of some lists in bytes. Shared data counts once.
     pub(crate) fn bytes_of<'a>(lists: impl IntoIterator<Item = &'a Self>) -> usize {
         fn count<T: ?Sized>(seen: &mut HashMap<usize, usize>, shared: &Arc<T>, owned: usize) -> bool {
             let bytes = 2 * size_of::<usize>() + size_of_val(&**shared) + owned;

@@ -1,7 +1,7 @@
-//! The bodies of restored messages. A body that the group still has whole is shared. Any other is copied from the backup piece by
-//! piece, and is not parsed again.
+//! The bodies of restored messages. A body that is still intact in the group is shared. Any other is copied from the backup piece
+//! by piece, and is not parsed again.
 //!
-//! Invariant: every piece is checked against the value that its message has (DESIGN P3).
+//! Invariant: every piece is verified against the checksum in its message's metadata (DESIGN P3).
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
@@ -16,7 +16,7 @@ use crate::query::{Details, HasBodies};
 use crate::record::Piece;
 use crate::state::BodySource;
 
-/// One piece of one of some messages.
+/// A piece to read, with the index of its message.
 #[derive(Clone, Copy)]
 struct Wanted {
     message: usize,
@@ -25,7 +25,7 @@ struct Wanted {
     piece: Piece,
 }
 
-/// The pieces of the chosen messages, in runs that are read at once.
+/// Splits the pieces of the chosen messages into read batches.
 fn runs(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<Vec<Wanted>> {
     let (mut runs, mut run, mut bytes) = (Vec::new(), Vec::new(), 0);
     for (message, details) in messages.iter().enumerate().filter(|(at, _)| is_chosen(*at)) {
@@ -52,7 +52,7 @@ fn runs(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<Vec<Want
 }
 
 impl Account {
-    /// Makes the bodies of messages of `past` ready for a command of this account. `None` for one that the backup lacks.
+    /// Prepares the bodies of messages of `past` for a command of this account. `None` for a body that the backup lacks.
     pub(super) async fn sources(
         &self,
         past: &Account,
@@ -86,19 +86,19 @@ impl Account {
         Ok(messages.iter().zip(is_here).zip(uploads).map(source).collect())
     }
 
-    /// Which of these bodies the group has. It reads them, since damage may be the reason for the restore.
+    /// Which of these bodies are intact in the group. Reads them, because corruption may be the reason for the restore.
     async fn has_whole(&self, messages: &[Details]) -> Result<Vec<bool>, StoreError> {
         self.read_whole(messages, self.has_bodies(messages).await?).await
     }
 
-    /// The same by the group's rows alone.
+    /// Which of these bodies the group has, according to its rows alone.
     pub(super) async fn has_bodies(&self, messages: &[Details]) -> Result<Vec<bool>, StoreError> {
         let bodies = messages.iter().map(|one| (one.summary.hot.body, one.body.facts));
         let bodies = bodies.collect();
         self.ask(Freshness::Latest, HasBodies { bodies }).await
     }
 
-    /// Reads the bodies of those messages that the group `has`, and says which are whole.
+    /// Reads the bodies of the messages that the group `has`, and returns which are intact.
     pub(super) async fn read_whole(&self, messages: &[Details], mut has: Vec<bool>) -> Result<Vec<bool>, StoreError> {
         for run in runs(messages, |at| has[at]) {
             for (wanted, plain) in run.iter().zip(self.read_run(&run).await?) {
@@ -108,7 +108,7 @@ impl Account {
         Ok(has)
     }
 
-    /// The plain bytes of pieces of this account's group; `None` for one that is not there or not whole.
+    /// Reads uncompressed pieces from this account's group; `None` for a missing or corrupt one.
     async fn read_run(&self, run: &[Wanted]) -> Result<Vec<Option<Bytes>>, StoreError> {
         let blobs = run.iter().map(|wanted| wanted.piece.blob).collect();
         let at_once = self.store().client().read_blobs(self.group(), blobs).await;
@@ -124,7 +124,7 @@ impl Account {
             .await
     }
 
-    /// A read of many pieces does not say why one is missing.
+    /// Retries a missing piece on its own, because a batch read does not report the cause.
     async fn or_read_alone(&self, wanted: Wanted, plain: Option<Bytes>) -> Result<Option<Bytes>, StoreError> {
         if plain.is_some() {
             return Ok(plain);

@@ -1,4 +1,4 @@
-//! The metadata entries (RFC 5464) that a restore brings back: those of the selected folders, and of the server.
+//! Restores the metadata entries (RFC 5464) of the selected folders and of the server.
 //!
 //! Invariants
 //! - An entry that the account has today keeps its value.
@@ -16,20 +16,20 @@ use crate::record::{EntryValue, MetadataRow};
 use crate::rejection::Rejection;
 use crate::state::TOP;
 
-/// The mailboxes of the past whose entries come back, each with the mailbox that gets them. [`TOP`] and `None` are the server.
+/// Maps each backup mailbox whose entries are restored to its target mailbox. [`TOP`] and `None` mean the server.
 pub(super) type Targets = BTreeMap<MailboxId, Option<MailboxName>>;
 
 /// What [`Account::restore_metadata`] has done.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RestoredEntries {
-    /// Entries that came back.
+    /// Entries restored.
     pub done: u64,
-    /// Entries for which the limits of the account had no room.
+    /// Entries skipped because of the account's limits.
     pub left_out: u64,
 }
 
 impl Account {
-    /// Brings back the entries of a selection. Call it after [`Account::restore`], which makes the folders. Cancel safe.
+    /// Restores the entries of a selection. Call it after [`Account::restore`], which creates the folders. Cancel safe.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -61,7 +61,7 @@ impl Account {
         Ok(outcome)
     }
 
-    /// The entries of the past that their targets lack: the mailbox then, the target, and the name.
+    /// Returns the backup's entries that their targets lack, as (source mailbox, target, name).
     pub(super) async fn missing_entries(
         &self,
         past: &Account,

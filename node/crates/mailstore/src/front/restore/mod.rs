@@ -1,7 +1,7 @@
-//! Restores (DESIGN D31): mail comes from an account as it was, which a read-only mail store shows, into an account of today.
+//! Restores (DESIGN D31): copies mail from a past state of an account, served by a read-only mail store, into a live account.
 //!
 //! Invariants
-//! - A message is known by its EMAILID, which it keeps. So whoever was interrupted selects again and goes on.
+//! - A message is identified by its EMAILID, which a restore preserves. An interrupted caller can select again and resume.
 //! - A restore only adds. Before each entry it reserves the space that the entry takes.
 
 mod bodies;
@@ -31,19 +31,19 @@ use crate::state::BodySource;
 pub struct RestoreProgress {
     /// The index of its folder in the selection.
     pub folder: usize,
-    /// The messages that came back.
+    /// The messages restored.
     pub done: Amount,
-    /// Those whose bodies the backup does not have whole.
+    /// Messages without an intact body in the backup.
     pub lacking: Vec<Details>,
 }
 
-/// One folder on its way back.
+/// The restore of one folder.
 struct Restoring<'r> {
     past: &'r Account,
     account: &'r Account,
     to: MailboxId,
     keywords: Vec<Keyword>,
-    /// In a mailbox that is in use, the next EXPUNGE would take a message with `\Deleted` away again.
+    /// Flags to clear. In a live mailbox, the next EXPUNGE would remove a message with `\Deleted` again.
     without: SystemFlags,
 }
 
@@ -56,8 +56,8 @@ impl Mailstore {
 }
 
 impl Account {
-    /// Brings back what [`Account::select_to_restore`] has found in `past`. It tells `progress` of each entry, also of one that only
-    /// makes a folder. Cancel safe.
+    /// Restores what [`Account::select_to_restore`] found in `past`. Calls `progress` after each entry, including one that only
+    /// creates a folder. Cancel safe.
     ///
     /// # Errors
     /// See [`StoreError`]; `OtherRestore` if another restore has added messages since the selection, `NoSpace` if `room`
@@ -114,7 +114,7 @@ impl Account {
         Ok(())
     }
 
-    /// The details of the first of at most [`DETAILS_PER_QUERY`] ascending UIDs, which it takes from `left`.
+    /// Fetches details for a prefix of `left`, and advances `left`. It must hold at most [`DETAILS_PER_QUERY`] ascending UIDs.
     async fn next_details(
         &self,
         mailbox: MailboxId,
@@ -154,7 +154,7 @@ impl Restoring<'_> {
         messages.iter().take_while(fits).count().max(1)
     }
 
-    /// One entry with its bodies. Returns what came back, and what the backup lacks. It may be repeated.
+    /// Runs one entry with its bodies. Returns what was restored and what the backup lacks. Safe to retry.
     async fn step(
         &self,
         messages: &[Details],
@@ -197,12 +197,12 @@ impl Restoring<'_> {
     }
 }
 
-/// Repeats a step that may be repeated, so that a long restore outlasts a change of leader or a broken connection to the backup.
+/// Retries an idempotent step, so that a long restore survives a leader change or a broken connection to the backup.
 async fn patiently<T, F: Future<Output = Result<T, StoreError>>>(step: impl Fn() -> F) -> Result<T, StoreError> {
     for _ in 1..RESTORE_TRIES {
         match step().await {
             Err(error) if matches!(error.class(), ErrorClass::Temporary | ErrorClass::Uncertain) => {
-                tracing::debug!(%error, "a step of a restore is tried again");
+                tracing::debug!(%error, "a restore step failed, will retry");
                 tokio::time::sleep(RESTORE_PAUSE).await;
             }
             outcome => return outcome,

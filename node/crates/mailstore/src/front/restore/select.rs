@@ -1,7 +1,7 @@
-//! Compares an account as it was with an account of today, and decides which messages come back into which folder.
+//! Compares a past state of an account with a live account, and decides which messages to restore into which folder.
 //!
-//! Invariant: a message of today stands for one message of the past with its EMAILID: for one of its own folder if there is one.
-//! So a message that was moved stays where it is, and of two copies the deleted one comes back.
+//! Invariant: each live message matches one past message with its EMAILID, preferably one from the same folder. So a moved
+//! message stays where it is, and of two copies the deleted one is restored.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -17,14 +17,14 @@ use crate::record::Amount;
 use crate::rejection::Rejection;
 use crate::state::TOP;
 
-/// Which mail of the past is meant. All conditions have to hold.
+/// A filter on the mail in the backup. All conditions must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RestoreFilter {
     /// Mail of these folders and those below them, by the names that they had then. All folders if this is empty.
     pub folders: Vec<MailboxName>,
-    /// A part of the From field, in any case.
+    /// A substring of the From field, ignoring case.
     pub from: Option<String>,
-    /// A part of the Subject field, in any case.
+    /// A substring of the Subject field, ignoring case.
     pub subject: Option<String>,
     /// The mail goes to another person, who does not get the metadata of the server.
     pub is_for_another: bool,
@@ -35,30 +35,30 @@ pub struct RestoreFilter {
 pub enum RestoreMode {
     /// Below a restored top folder. If the account has one for the same past state, it is that one.
     Beside {
-        /// The name of a new one. It gets a number if it is taken.
+        /// The name for a new top folder. A number is appended if the name is taken.
         top: String,
-        /// Milliseconds for which it stays.
+        /// Its lifetime in milliseconds.
         kept_ms: u64,
-        /// Whether wildcards find it.
+        /// Whether wildcards match it.
         is_shown: bool,
     },
-    /// Into its own folders, as far as the account no longer has it.
+    /// Into the original folders, skipping mail that the account still has.
     InPlace {
         /// A copy counts only if it is in the same folder.
         with_copies: bool,
     },
 }
 
-/// Why there is no selection.
+/// Why a selection failed.
 #[derive(Debug, thiserror::Error)]
 pub enum RestoreError {
-    /// The filter names a folder that the past does not have.
+    /// The filter names a folder that is not in the backup.
     #[error("there was no folder {:?} at that time", .0.as_str())]
     NoSuchFolder(MailboxName),
     /// A folder would get a name that is too long or too deep.
     #[error("the folder {0:?} would get too long a name: select other folders, or restore it in place")]
     LongName(String),
-    /// Restored folders count towards the limits of an account, and must leave room for its own.
+    /// Restored folders count towards an account's limits, and must leave capacity for its ordinary folders.
     #[error("that would leave the account no room for more {0}: select fewer folders, or restore in place")]
     Crowded(&'static str),
     /// One of the two accounts cannot be read.
@@ -69,27 +69,27 @@ pub enum RestoreError {
 /// What a restore would do.
 #[derive(Clone, Debug)]
 pub struct RestoreSelection {
-    /// Ordered by the names of the past.
+    /// Ordered by their names in the backup.
     pub folders: Vec<RestoreFolder>,
-    /// The other folders to which selected messages have moved, each with their number. These messages are left out.
+    /// The other folders to which selected messages have moved, with the count for each. These messages are skipped.
     pub moved: BTreeMap<String, u64>,
-    /// The metadata entries that come back.
+    /// The number of metadata entries to restore.
     pub entries: u64,
     pub(super) targets: Targets,
     pub(super) beside: Option<Beside>,
     pub(super) after: Option<RestoreStep>,
 }
 
-/// One folder of the past.
+/// One folder in the backup.
 #[derive(Clone, Debug)]
 pub struct RestoreFolder {
-    /// Its name then.
+    /// Its name in the backup.
     pub name: String,
     /// The folder that gets its mail.
     pub into: MailboxName,
     /// Whether the account has that folder.
     pub exists: bool,
-    /// The messages that come back.
+    /// The messages to restore.
     pub missing: Amount,
     /// The selected messages that the account has already.
     pub present: u64,
@@ -99,7 +99,7 @@ pub struct RestoreFolder {
 }
 
 impl RestoreSelection {
-    /// All messages that come back.
+    /// All messages to restore.
     #[must_use]
     pub fn amount(&self) -> Amount {
         let missing = self.folders.iter().map(|folder| folder.missing);
@@ -127,12 +127,12 @@ struct Instance {
     body: LogIndex,
 }
 
-/// The mailboxes of today that have a message, once for each copy.
+/// The live mailboxes that contain each message, once per copy.
 type Copies = HashMap<EmailId, Vec<MailboxId>>;
 
 impl Account {
-    /// What [`Account::restore`] would bring back from `past`. Reads the rows of the selected messages, and in place those of all
-    /// messages of both accounts.
+    /// Selects the mail for [`Account::restore`] from `past`. Reads the rows of the selected messages. For an in-place restore,
+    /// reads the rows of all messages of both accounts.
     ///
     /// # Errors
     /// See [`RestoreError`].
@@ -142,7 +142,7 @@ impl Account {
         filter: &RestoreFilter,
         mode: &RestoreMode,
     ) -> Result<RestoreSelection, RestoreError> {
-        // This comes first. So the group refuses the selection if it misses what another restore has added.
+        // Read this first, so that the group rejects a selection that misses what a concurrent restore has added.
         let account = self.id();
         let after = self.ask(Freshness::Latest, GetRestores { account }).await?.last_step;
         let (then, now) = (past.list(Freshness::Seen).await?, self.list(Freshness::Seen).await?);
@@ -219,7 +219,7 @@ impl Account {
 
     /// The messages below a restored top folder, or in all ordinary folders.
     ///
-    /// A message may move meanwhile into a mailbox that was read already. So it looks again at what has been added.
+    /// A message may move concurrently into a mailbox that was already scanned, so this rescans newly added messages.
     async fn copies_below(&self, top: Option<&str>) -> Result<Copies, StoreError> {
         let (mut copies, mut read_to) = (Copies::new(), BTreeMap::new());
         for _ in 0..COPIES_LOOKS_MAX {
@@ -280,8 +280,8 @@ impl RestoreFilter {
         self.folders.is_empty() || self.folders.iter().any(has)
     }
 
-    /// Whose metadata comes back. A search for single messages brings none. That of the server has no place beside the account's
-    /// own, so it comes only with the whole account in place.
+    /// Selects the mailboxes whose metadata is restored; none for a search for single messages. Server metadata cannot be
+    /// restored beside the account's own, so it is restored only with the whole account in place.
     fn metadata_targets(
         &self,
         mailboxes: &[&MailboxInfo],
@@ -310,7 +310,7 @@ impl RestoreFilter {
 }
 
 impl RestoreMode {
-    /// The name of the restored top folder for a past state, and what becomes of it.
+    /// Returns the name and settings of the restored top folder for a snapshot.
     fn top(&self, of: Snapshot, now: &MailboxList) -> Option<(String, Beside)> {
         let &Self::Beside {
             ref top,
@@ -328,7 +328,7 @@ impl RestoreMode {
     }
 }
 
-/// Names the state of the ordinary mailboxes of an account. A restore beside them does not change it.
+/// Hashes the state of an account's ordinary mailboxes. A restore beside them does not change the hash.
 fn snapshot(past: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
     let mut hasher = blake3::Hasher::new();
     hasher.update(&past.id().0.to_be_bytes());
@@ -342,7 +342,7 @@ fn snapshot(past: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
     Snapshot(name)
 }
 
-/// The name that a mailbox has today. If it is gone: its old name, below the nearest mailbox above it that is still there.
+/// Returns a mailbox's current name. If it is gone, returns its old name under the nearest ancestor that still exists.
 fn name_today(info: &MailboxInfo, then: &MailboxList, now: &MailboxList) -> String {
     let ends = info.name.match_indices(SEPARATOR).map(|(at, _)| at);
     let below = |end: usize| {
@@ -362,10 +362,10 @@ fn take(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -
     Some(mailboxes.swap_remove(at))
 }
 
-/// A folder of the past if it is selected, and the messages that have left it, each with whether it is selected.
+/// A backup folder (`None` if not selected) and the messages that have left it, each with whether it is selected.
 type Open = (Option<RestoreFolder>, Vec<(Instance, bool)>);
 
-/// Lets the copies in other folders stand for messages that have left theirs. The remaining selected messages come back.
+/// Matches messages that have left their folder with copies in other folders. The unmatched selected messages are restored.
 fn settle(open: Vec<Open>, mut copies: Copies, now: &MailboxList) -> (Vec<RestoreFolder>, BTreeMap<String, u64>) {
     for (one, _) in open.iter().flat_map(|(_, left)| left).filter(|(_, is_meant)| !is_meant) {
         take(&mut copies, one.email, |_| true);

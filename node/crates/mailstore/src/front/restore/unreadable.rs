@@ -1,4 +1,4 @@
-//! Finds the messages of an account that no replica has whole. A new cluster has some if its backup had lost files.
+//! Finds the messages of an account that are intact on no replica. A new cluster has some if its backup had lost files.
 
 use mail_model::{MailboxId, Uid};
 
@@ -43,7 +43,7 @@ impl Account {
                 bytes += u64::from(row.size).max(RESTORE_STEP_BYTES / PAGE_ROWS as u64);
                 uids.push(uid);
             }
-            // A message that was expunged meanwhile has no body either. The second look leaves it out.
+            // A concurrently expunged message has no body either. The second check excludes it.
             let suspects = Vec::from_iter(self.unreadable_of(info.id, &uids).await?.iter().map(|one| one.uid));
             let unreadable = self.unreadable_of(info.id, &suspects).await?.into_iter();
             found.messages.extend(unreadable.map(|one| (info.name.clone(), one)));

@@ -1,4 +1,4 @@
-//! What differs between two things that a watch has seen. Pure.
+//! Computes the differences between two snapshots of a watch. Pure functions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use super::tracker::Seen;
 use crate::query::MailboxInfo;
 use crate::state::TOP;
 
-/// All changes. Names come first, so a client knows a mailbox before it hears of its messages.
+/// Returns all changes. Names come first, so that a client learns of a mailbox before its messages.
 pub(super) fn between(old: &Seen, new: &Seen) -> Vec<Change> {
     let mut changes = in_names(old, new);
     let [before, after] = [old, new].map(|seen| seen.list.subscriptions.iter().collect::<BTreeSet<_>>());

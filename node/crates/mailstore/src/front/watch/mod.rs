@@ -1,12 +1,12 @@
-//! A watch on all mailboxes of an account, for NOTIFY (RFC 5465). It keeps what it has seen last, and says what differs.
+//! A watch on all mailboxes of an account, for NOTIFY (RFC 5465). It holds its last snapshot and reports the differences.
 //!
-//! A watch has its own feed, which only wakes its session. The reading is done by a `Tracker`, once for all watches of the account
-//! on this node.
+//! A watch has its own feed, which only wakes its session. One `Tracker` does the reading for all watches of the account on this
+//! node.
 //!
 //! Invariants
-//! - The feed began before the first reading, so no change falls between them.
+//! - The feed starts before the first read, so no change is missed.
 //! - A tracker is locked only while it reads the group, never while a client is written to.
-//! - A look that fails changes nothing of what the watch has seen.
+//! - A failed `look` leaves the watch's snapshot unchanged.
 
 mod differences;
 mod tracker;
@@ -23,32 +23,32 @@ use crate::event::AccountEvent;
 use crate::limits::READ_WITHIN;
 use crate::query::{MailboxInfo, MailboxList};
 
-/// What differs between two looks.
+/// A difference between two snapshots.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
     /// A mailbox of this name, or one right below it, was created or deleted.
     Name(MailboxName),
-    /// A mailbox has another name.
+    /// A mailbox was renamed.
     Renamed {
-        /// The name that it had.
+        /// The old name.
         from: MailboxName,
-        /// The name that it has.
+        /// The new name.
         to: MailboxName,
-        /// It only came along with the mailbox above it.
+        /// It was renamed only because its parent was.
         follows_parent: bool,
     },
-    /// A name is subscribed, or no longer.
+    /// A name was subscribed or unsubscribed.
     Subscription(MailboxName),
     /// The messages of a mailbox have changed.
     Messages {
-        /// Which one.
+        /// The mailbox.
         mailbox: MailboxId,
-        /// What it was like; `None` if it is new under its name.
+        /// Its previous state; `None` if it is new under this name.
         before: Option<MailboxInfo>,
     },
     /// Metadata entries were set or removed.
     Entries {
-        /// Of which mailbox; `None` for the server.
+        /// The mailbox; `None` for the server.
         mailbox: Option<MailboxName>,
         /// At least one, ascending.
         names: Vec<EntryName>,
@@ -72,7 +72,7 @@ impl Trackers {
     }
 }
 
-/// The timeout keeps many sessions from waiting for a group that is down one after the other.
+/// The timeout prevents many sessions from waiting in sequence for a group that is down.
 async fn lock(tracker: &SharedTracker) -> Result<MutexGuard<'_, Option<Tracker>>, StoreError> {
     let locked = timeout(READ_WITHIN, tracker.lock()).await;
     locked.map_err(|_| StoreError::Unavailable("timeout while another session reads the mailboxes".to_owned()))
@@ -84,7 +84,7 @@ pub struct AccountWatch {
     feed: AccountFeed,
     tracker: Arc<SharedTracker>,
     seen: Arc<Seen>,
-    /// Every step of the account up to this one is in `seen`.
+    /// Every change of the account up to this modseq is in `seen`.
     through: ModSeq,
     /// The latest event after that.
     heard: Option<AccountEvent>,
@@ -92,7 +92,8 @@ pub struct AccountWatch {
 }
 
 impl Account {
-    /// Begins with everything that any node acknowledged before. `with_metadata` needs [`Account::has_metadata`].
+    /// Starts a watch that reflects everything that any node acknowledged before. `with_metadata` needs
+    /// [`Account::has_metadata`].
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -118,7 +119,7 @@ impl Account {
 }
 
 impl AccountWatch {
-    /// All mailboxes as of the last look.
+    /// All mailboxes as of the last `look`.
     #[must_use]
     pub fn list(&self) -> &MailboxList {
         &self.seen.list
@@ -130,18 +131,18 @@ impl AccountWatch {
         self.seen.mailbox(id)
     }
 
-    /// The last step of the account, if the watch has nothing to look at.
+    /// Returns the account's last modseq, if the watch has no pending events.
     pub fn rests_at(&mut self) -> Option<ModSeq> {
         self.take_news();
         (!self.has_news()).then_some(self.through)
     }
 
-    /// Waits until a look may find something. Cancel safe.
+    /// Waits until `look` may find a change. Cancel safe.
     pub async fn news(&mut self) {
         while !self.has_news() {
             match self.feed.next().await {
                 Some(news) => self.note(news),
-                // The node shuts down, and says so in another way.
+                // The node is shutting down; the session is notified separately.
                 None => std::future::pending().await,
             }
         }
@@ -165,10 +166,10 @@ impl AccountWatch {
         }
     }
 
-    /// What has changed since the last look. Not cancel safe.
+    /// Returns the changes since the last call. Not cancel safe.
     ///
     /// # Errors
-    /// See [`StoreError`]; the next look finds the same changes.
+    /// See [`StoreError`]; the next call finds the same changes.
     pub async fn look(&mut self, freshness: Freshness) -> Result<Vec<Change>, StoreError> {
         self.take_news();
         let wanted = match self.may_lack_events || freshness == Freshness::Latest {
@@ -180,7 +181,7 @@ impl AccountWatch {
             return Ok(Vec::new());
         }
         let mut slot = lock(&self.tracker).await?;
-        let tracker = slot.as_mut().expect("a watch begins with a reading");
+        let tracker = slot.as_mut().expect("a watch is created with a tracker");
         tracker.update(wanted, self.heard.as_ref()).await?;
         let changes = tracker.changes_since(&self.seen);
         (self.seen, self.through) = (tracker.seen.clone(), tracker.through);

@@ -1,16 +1,16 @@
-//! What one node has last read of all mailboxes of an account. All watches of the account share it, so a change is read once.
+//! A node's latest snapshot of all mailboxes of an account. All watches of the account share it, so a change is read once.
 //!
 //! | the feed says | the tracker reads |
 //! |---|---|
 //! | nothing | nothing |
 //! | messages have changed | the row of that mailbox |
 //! | metadata has changed | the names of the entries of that mailbox |
-//! | too little for the step that a watch asks for | everything |
+//! | too little for the modseq that a watch asks for | everything |
 //! | names, subscriptions or special uses have changed | everything |
 //!
 //! Invariants
-//! - The feed began before the first reading, so no change falls between them.
-//! - Every step of the account up to `through` has been seen, or is in `pending`.
+//! - The feed starts before the first read, so no change is missed.
+//! - Every change of the account up to `through` is in `seen` or in `pending`.
 //! - An update that fails or is cancelled changes neither what was seen nor what is pending.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -27,13 +27,13 @@ use crate::rejection::Rejection;
 /// The entries of each mailbox that has some, with their last changes.
 type Entries = BTreeMap<MailboxId, BTreeMap<EntryName, ModSeq>>;
 
-/// One reading of the account.
+/// A snapshot of the account's mailboxes.
 #[derive(Clone)]
 pub(super) struct Seen {
-    /// Counts the readings of its tracker.
+    /// The snapshot's sequence number in its tracker.
     version: u64,
     pub(super) list: MailboxList,
-    /// Where each mailbox stands in `list`.
+    /// The index of each mailbox in `list`.
     places: HashMap<MailboxId, usize>,
     /// If metadata is watched.
     pub(super) entries: Option<Entries>,
@@ -48,7 +48,7 @@ struct Pending {
     entries: BTreeSet<MailboxId>,
 }
 
-/// The latest reading, and what has happened since.
+/// The latest snapshot, and the events since.
 pub(super) struct Tracker {
     account: Account,
     feed: AccountFeed,
@@ -107,7 +107,7 @@ impl Tracker {
         })
     }
 
-    /// How the latest reading differs from an earlier one of this tracker.
+    /// Returns how the latest snapshot differs from an earlier one of this tracker.
     pub(super) fn changes_since(&mut self, old: &Seen) -> Vec<Change> {
         if old.version == self.seen.version {
             return Vec::new();
@@ -116,9 +116,9 @@ impl Tracker {
         changes.or_insert_with(|| differences::between(old, &self.seen)).clone()
     }
 
-    /// Reads what has changed, up to the step `wanted` at least. `heard` is an event that the feed of a watch had first.
+    /// Reads the changes up to at least modseq `wanted`. `heard` is an event that a watch's feed received first.
     pub(super) async fn update(&mut self, wanted: ModSeq, heard: Option<&AccountEvent>) -> Result<(), StoreError> {
-        // Missing events show as a gap in the steps, or by `wanted`.
+        // Missed events show as a gap in the modseqs, or through `wanted`.
         while let Some(news) = self.feed.try_next() {
             if let FeedNews::Changed(event) = news {
                 self.note(&event);
@@ -155,7 +155,7 @@ impl Tracker {
         self.pending.entries.extend(entries);
     }
 
-    /// The mailboxes that events have named, each with its place. `None` if more than their messages has changed.
+    /// Reads the mailboxes that events have named, each with its index. `None` if more than their messages changed.
     async fn read_named_mailboxes(&self) -> Result<Option<Vec<(usize, MailboxInfo)>>, StoreError> {
         if self.pending.everything {
             return Ok(None);

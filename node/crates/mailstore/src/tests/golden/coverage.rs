@@ -1,7 +1,7 @@
-//! What must occur in golden logs: every command and every rejection that the program knows, each command both done and refused.
+//! Golden logs must contain every command, both applied and rejected, and every rejection that the program knows.
 //!
-//! What the program knows is asked of its decoders, by their numbers. So a new command or rejection is missing here until a log
-//! has it.
+//! The known variants are found by probing the decoders with variant numbers. So a new command or rejection is reported as
+//! missing until a log has it.
 
 use std::collections::BTreeSet;
 
@@ -52,7 +52,7 @@ const fn refused(machine: Machine, command: u32) -> Occurrence {
     Occurrence::Refused { machine, command }
 }
 
-/// Everything that should be in some log and is in none, or is there though it is said to be impossible.
+/// Reports what should be in some log but is not, and what is in a log although it is listed as impossible.
 pub(super) fn findings<'l>(logs: impl Iterator<Item = &'l Log>) -> Vec<String> {
     let found: BTreeSet<Occurrence> = logs.flat_map(occurrences).collect();
     let excepted: BTreeSet<Occurrence> = EXCEPTIONS.iter().map(|(occurrence, _)| *occurrence).collect();

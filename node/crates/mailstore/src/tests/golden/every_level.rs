@@ -1,5 +1,5 @@
-//! The scripts of the commands that levels are moved by. They have the same effect at every level, so their logs stand beside those
-//! of the levels.
+//! The scripts for the commands that change levels. They have the same effect at every level, so their logs are in a separate
+//! folder.
 
 use mail_model::{GroupId, Level, LevelMark, NodeId, ReplicaId};
 

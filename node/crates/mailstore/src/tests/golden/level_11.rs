@@ -1,5 +1,5 @@
-//! Scripts of level 11: undeliverable mail, senders behind short SRS addresses, wildcards in names, and capitals in addresses
-//! elsewhere.
+//! Scripts of level 11: undeliverable mail, senders behind short SRS addresses, wildcards in names, and upper case in remote
+//! addresses.
 
 use directory::testing::{address, domain, founding, names};
 use directory::{AddAlias, AddDomain, PolicyChange, RemoveAlias, SetForwarding, SetPolicy, Target};

@@ -1,4 +1,4 @@
-//! The script of level 5: nodes enter and renew their keys, and seal a secret to them.
+//! The script of level 5: nodes register and renew their keys, and seal a secret to them.
 
 use directory::limits::ENVELOPE_BYTES_MAX;
 use directory::testing::{announce, founding, newcomer};

@@ -1,4 +1,4 @@
-//! A script of level 6: nodes say where clients reach them, and take turns with the floating addresses.
+//! A script of level 6: nodes announce their public addresses, and hand over the floating addresses.
 
 use std::net::IpAddr;
 

@@ -1,5 +1,5 @@
-//! Scripts of level 7: aliases and forwardings lead elsewhere, an account gets an allowance of its own, and a delivery to an account
-//! waits with the notices that its sender has asked for.
+//! Scripts of level 7: aliases and forwardings with remote targets, a per-account rate limit, and a queued local delivery with
+//! the DSNs that its sender requested.
 
 use directory::limits::FORWARDING_TARGETS_MAX;
 use directory::testing::{address, domain, founding, names};

@@ -1,4 +1,4 @@
-//! A script of level 9: an owner changes the password, and makes and takes back app passwords.
+//! A script of level 9: an owner changes the password, and creates and revokes app passwords.
 
 use directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
 use directory::testing::{address, credential, domain, founding};

@@ -1,4 +1,4 @@
-//! Golden limits: two programs that apply one log with different limits make replicas differ.
+//! Golden limits: replicas diverge if two programs apply one log with different limits.
 //!
 //! `golden/level-N/limits.txt` has crate, name and value of each limit that came with level N. A limit keeps its value, since the
 //! program still applies entries of that level. Another value takes a new level and a new constant.

@@ -12,7 +12,7 @@ use crate::codec;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
 pub(super) enum Machine {
-    /// That of a mail group.
+    /// The state machine of a mail group.
     #[n(0)]
     Mail,
     /// The directory.
@@ -20,15 +20,15 @@ pub(super) enum Machine {
     Directory,
 }
 
-/// A log from its first entry, with everything that came of it.
+/// A log from its first entry, with all its effects.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Log {
     #[n(0)]
     pub(super) machine: Machine,
     #[n(1)]
     pub(super) steps: Vec<Step>,
-    /// Of all rows at the end, as replicas compare it: BLAKE3 over the length (8 bytes, little-endian) and the bytes of each key and
-    /// each value, in the order of the keys.
+    /// The digest of all final rows, as replicas compare it: BLAKE3 over the length (8 bytes, little-endian) and the bytes of
+    /// each key and each value, in key order.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub(super) digest: [u8; 32],
 }
@@ -38,10 +38,10 @@ pub(super) struct Log {
 pub(super) struct Step {
     #[n(0)]
     pub(super) entries: Vec<Entry>,
-    /// What came of each entry.
+    /// The effects of each entry.
     #[n(1)]
     pub(super) effects: Vec<Effects>,
-    /// What came of all of them together.
+    /// The combined state changes.
     #[n(2)]
     pub(super) changes: Changes,
 }
@@ -61,24 +61,24 @@ pub(super) struct Entry {
     /// The command's name, for people.
     #[n(4)]
     pub(super) command: String,
-    /// What the entries from here on show, for people; empty where that is said already.
+    /// A description of the entries from here on; empty if an earlier one still applies.
     #[n(5)]
     pub(super) about: String,
 }
 
-/// What an entry gives beside rows.
+/// An entry's effects other than row changes.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Effects {
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(super) reply: Vec<u8>,
     #[n(1)]
     pub(super) events: Vec<Event>,
-    /// Blobs that it gave up, by their log indexes.
+    /// The log indexes of the blobs that it freed.
     #[n(2)]
     pub(super) freed: Vec<u64>,
 }
 
-/// Something announced to those who follow a topic.
+/// An event published to the subscribers of a topic.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Event {
     #[n(0)]

@@ -1,20 +1,20 @@
-//! Golden logs: what the program of a level made of logs, held still. Whatever the program becomes, it has to apply these entries as
-//! that one did, with the same rows, the same replies, events and blobs, byte for byte (DESIGN D21).
+//! Golden logs: recordings of how the program of each level applied logs. Every later release must apply these entries with the
+//! same rows, replies, events and blobs, byte for byte (DESIGN D21).
 //!
-//! `golden/level-0/` has one file for each log. `log` says what is in it: each entry as replication hands it to the state machine, and
-//! everything that came of it. The scripts in `level_0` made them, with the released program 66f3db8. The files count, not the scripts:
-//! a script that stands in the way of a change may go, and its file stays.
+//! `golden/level-0/` has one file for each log. The module `log` defines the content: each entry as replication hands it to the
+//! state machine, and all its effects. The scripts in `level_0` recorded them with the released program 66f3db8. The files are
+//! authoritative: a script that obstructs a change may be removed, but its file stays.
 //!
-//! `golden/every-level/` has the commands that levels are moved by, which have the same effect at each of them.
+//! `golden/every-level/` has the commands that change levels, which have the same effect at each level.
 //!
-//! A later level adds a folder of logs, and scripts for them in a folder of its own. This records every log that has a script
-//! and no file, and names it with its sum, which then belongs into [`LOGS`]:
+//! A later level adds a folder of logs and a folder of scripts. This command records every log that has a script but no file, and
+//! prints its name and checksum, which you then add to [`LOGS`]:
 //!
 //! ```text
 //! HOLDFAST_RECORD_GOLDEN=1 cargo test -p mailstore golden -- --nocapture
 //! ```
 //!
-//! Invariant: a file is never written again. Whoever thinks that one has to be has found a change that would make replicas differ.
+//! Invariant: a file is never rewritten. A change that seems to require that would make replicas diverge.
 
 mod announcements;
 mod coverage;
@@ -57,7 +57,7 @@ use crate::codec;
 use crate::command::AnyCommand;
 use directory::DirectoryCommand;
 
-/// Every log and the sum of its file, so that none is lost or changed without anybody noticing.
+/// Every log with the checksum of its file, so that a lost or changed file is detected.
 const LOGS: &[(&str, &str)] = &[
     ("level-0/mail-mailboxes", "5e9e8b3d18a7c51e"),
     ("level-0/mail-messages", "d9839238935c2f1a"),
@@ -137,7 +137,7 @@ const LOGS: &[(&str, &str)] = &[
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
 ];
 
-/// What makes a log.
+/// A script that records a log.
 type Script = (&'static str, Machine, fn(&mut Recorder));
 
 /// Logs that a later level applies differently, each with the last level at which it holds.
@@ -203,7 +203,7 @@ fn old_logs_are_applied_as_ever() {
     );
 }
 
-/// What is proposed has to be read by the other nodes, which may still run the program of that level.
+/// Other nodes may still run the program of that level, and must be able to decode what is proposed.
 #[test]
 fn commands_are_written_as_ever() {
     for (name, log) in logs() {

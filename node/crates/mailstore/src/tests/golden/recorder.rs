@@ -1,4 +1,4 @@
-//! The language of the scripts that make golden logs: commands go in one after the other, and what comes of them is kept.
+//! The API for scripts that record golden logs: it applies commands in order and records their effects.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -13,7 +13,7 @@ use directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
 /// Entries after which one log index is left out: replication has entries of its own between those of the state machine.
 const OWN_ENTRY_EVERY: u64 = 10;
 
-/// How the names of payloads end that the program would not write.
+/// The suffix in the names of payloads that the program would never write.
 pub(super) const BY_HAND: &str = "by hand";
 
 pub(super) struct Recorder {
@@ -25,7 +25,7 @@ pub(super) struct Recorder {
     pub(super) now_ms: u64,
 }
 
-/// A command on its way into the log.
+/// An encoded command.
 #[derive(Clone, Debug)]
 pub(super) struct Sealed {
     name: String,
@@ -34,7 +34,7 @@ pub(super) struct Sealed {
 }
 
 impl Sealed {
-    /// Bytes that no command of today gives.
+    /// A payload that no current command produces.
     pub(super) fn bytes(payload: impl Into<Vec<u8>>) -> Self {
         Self {
             name: format!("bytes made {BY_HAND}"),
@@ -70,7 +70,7 @@ impl Sealed {
         self
     }
 
-    /// The same with other bytes in the one place where `was` stands: for values that a type does not let anybody make.
+    /// Replaces the single occurrence of `was` with `is`, to build values that the types do not allow.
     pub(super) fn with(mut self, was: &[u8], is: &[u8]) -> Self {
         let mut places = self.payload.windows(was.len()).enumerate();
         let mut places = places.by_ref().filter(|(_, bytes)| *bytes == was).map(|(at, _)| at);
@@ -106,7 +106,7 @@ impl Recorder {
         self.replica.live().iter().rev().take(count).copied().collect()
     }
 
-    /// What the next entries show.
+    /// Describes the next entries.
     pub(super) fn about(&mut self, what: &str) {
         what.clone_into(&mut self.about);
     }
@@ -154,7 +154,7 @@ impl Recorder {
     }
 }
 
-/// Of mail groups.
+/// Commands of mail groups.
 impl Recorder {
     pub(super) fn answer<T: for<'b> Decode<'b, ()>>(&mut self, command: Sealed) -> Result<T, Rejection> {
         match codec::open("reply", &self.apply(command)).expect("a reply") {
@@ -168,7 +168,7 @@ impl Recorder {
         self.answer(Sealed::mail(command)).expect("it is done")
     }
 
-    /// The same for a command whose message comes with it.
+    /// The same for a command with an inline body.
     #[track_caller]
     pub(super) fn done_with_blob<C: GroupCommand>(&mut self, command: C) -> C::Reply {
         self.answer(Sealed::mail(command).with_blob()).expect("it is done")
@@ -191,7 +191,7 @@ impl Recorder {
     }
 }
 
-/// Of the directory.
+/// Commands of the directory.
 impl Recorder {
     pub(super) fn outcome(&mut self, command: impl Into<DirectoryCommand>) -> ChangeReply {
         let reply = self.apply(Sealed::directory(command));

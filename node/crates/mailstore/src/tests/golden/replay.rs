@@ -1,4 +1,4 @@
-//! Applies a golden log with the program as it is, and says where it does something else than the log has.
+//! Replays a golden log with the current program, and reports where the effects differ from the recording.
 
 use std::fmt::{Debug, Write as _};
 
@@ -7,13 +7,13 @@ use mail_model::Level;
 use super::log::{Changes, Effects, Entry, Log, Row, Rows, Step};
 use super::replica::Replica;
 
-/// Rows of which a report speaks.
+/// Maximum rows in a report.
 const ROWS_TOLD: usize = 8;
 
-/// Bytes up to which it shows all of a value.
+/// Values up to this many bytes are shown in full.
 const BYTES_TOLD: usize = 400;
 
-/// Applies the log up to the first step that comes out differently. What is wrong with that one, in words; empty when all is well.
+/// Applies the log up to the first step that differs, and describes the difference. Empty if there is none.
 pub(super) fn replay(name: &str, log: &Log, level: Level) -> String {
     let mut replica = Replica::new(log.machine, level);
     let (mut number, mut about) = (0, "");
@@ -94,7 +94,7 @@ fn events(effects: &Effects) -> Text {
     })
 }
 
-/// Tells of the rows that one list has and the other has not, or not so.
+/// Describes the rows that are missing from one list or differ between the two.
 fn of_rows(was: &[Row], is: &[Row]) -> String {
     let mut keys: Vec<_> = was.iter().chain(is).map(|row| &row.key).collect();
     keys.sort_unstable();
@@ -124,7 +124,7 @@ fn of_rows(was: &[Row], is: &[Row]) -> String {
     report
 }
 
-/// Shows two values, of long ones the part where they begin to differ.
+/// Shows two values; for long ones, the part where they begin to differ.
 fn bytes(report: &mut String, what: &str, was: Option<&[u8]>, is: Option<&[u8]>) {
     let pairs = was.unwrap_or_default().iter().zip(is.unwrap_or_default());
     let same = pairs.take_while(|(was, is)| was == is).count();
@@ -143,7 +143,7 @@ fn bytes(report: &mut String, what: &str, was: Option<&[u8]>, is: Option<&[u8]>)
     }
 }
 
-/// Shows itself without quotes.
+/// Formats without quotes.
 struct Text(String);
 
 impl Debug for Text {

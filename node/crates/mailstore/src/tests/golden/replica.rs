@@ -1,5 +1,5 @@
-//! A replica that applies entries of either state machine and says everything that came of them. It looks at the state from
-//! outside, through the view that queries have.
+//! A replica that applies entries of either state machine and reports all their effects. It reads the state through the view that
+//! queries use.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -13,7 +13,7 @@ use crate::codec;
 use crate::machine::MailMachine;
 use directory::DirectoryMachine;
 
-/// Changed rows up to which a step is kept with all of them.
+/// A step with up to this many changed rows is recorded with all of them.
 const ROWS_SHOWN: usize = 500;
 
 pub(super) struct Replica {
@@ -87,7 +87,7 @@ impl Replica {
         Ok((effects, self.look()?))
     }
 
-    /// How the state differs from what it was when somebody looked last.
+    /// Returns the state changes since the last call.
     fn look(&mut self) -> Result<Changes, ShelfError> {
         let view = self.store.state_view()?;
         let rows = self.changed_rows(&view)?;
@@ -163,7 +163,7 @@ fn digests_are_those_by_which_replicas_are_compared() {
     assert_eq!(digest[..8], 0x8844_245B_3888_B1FF_u64.to_be_bytes());
 }
 
-/// Which entry gave up which blob. The shelf writes that into the column of the log, both indexes at the end of the key.
+/// Which entry freed which blob. The shelf records that in the log column, with both indexes at the end of the key.
 fn freed(batch: &Batch) -> Vec<(u64, u64)> {
     let in_log = batch.ops().iter().filter_map(|op| match op {
         BatchOp::Put { column, key, .. } if *column == Column::Log => Some(key),

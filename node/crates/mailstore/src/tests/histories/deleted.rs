@@ -1,4 +1,4 @@
-//! The steps of a history that concern what undelete keeps, and the model of that.
+//! The steps of a history that concern undelete, and their model.
 
 use mail_model::{Level, ModSeq, SystemFlags, Uid};
 use proptest::prelude::*;
@@ -19,7 +19,7 @@ pub(in crate::tests) enum Step {
     Replace {
         mailbox: usize,
     },
-    /// Of all that was ever kept, so that some of it is gone.
+    /// Picks from all messages that were ever retained, so some are gone.
     Undelete {
         which: u16,
         to: usize,
@@ -46,11 +46,11 @@ pub(super) fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// A message that was kept once.
+/// A message that was retained at some time.
 pub(super) struct Deleted {
     name: DeletedName,
     deleted_ms: u64,
-    /// `None` when it is kept no more.
+    /// `None` when it is no longer retained.
     message: Option<Message>,
 }
 

@@ -1,4 +1,4 @@
-//! Deliveries, and how the same message sent again is told from another one that looks like it, also when it comes from queues.
+//! Deliveries and duplicate detection, including attempts that come from queues.
 
 use super::words::{INBOX, MINUTE_MS, deliver, ensure, id, inline, recent, stored, thread_key, to};
 use crate::command::{

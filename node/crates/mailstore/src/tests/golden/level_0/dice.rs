@@ -1,4 +1,4 @@
-//! Numbers that a seed decides, the same everywhere and for ever (SplitMix64).
+//! A seeded random number generator that is stable across platforms and releases (SplitMix64).
 
 pub(super) struct Dice(pub(super) u64);
 
@@ -11,7 +11,7 @@ impl Dice {
         (mixed ^ (mixed >> 31)) % bound
     }
 
-    /// Whether something happens that happens once in `times`.
+    /// Returns `true` with a probability of one in `times`.
     pub(super) fn once_in(&mut self, times: u64) -> bool {
         self.below(times) == 0
     }

@@ -1,4 +1,4 @@
-//! The directory: the life of an account, from its making to its erasure.
+//! The directory: the lifecycle of an account, from creation to erasure.
 
 use mail_model::AccountId;
 

@@ -1,4 +1,4 @@
-//! The directory: founding a cluster, and the lives of its shelves and replicas.
+//! The directory: cluster bootstrap, and the lifecycles of shelves and replicas.
 
 use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
 use placement::Stage;

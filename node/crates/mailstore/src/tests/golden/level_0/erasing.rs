@@ -1,4 +1,4 @@
-//! Accounts that are erased in steps, and groups that go on without their last entries.
+//! Stepwise erasure of accounts, and forced recovery of groups that lost their last entries.
 
 use mail_model::{AccountId, SpecialUse, SystemFlags};
 

@@ -1,4 +1,4 @@
-//! POP3: the lock of a maildrop, which ends by time, and QUIT.
+//! POP3: the maildrop lock, its expiry, and QUIT.
 
 use mail_model::{MailboxId, UidValidity};
 

@@ -1,5 +1,4 @@
-//! What has to be many to reach a bound: messages, keywords, mailboxes, subscriptions. Entries are applied together where
-//! only their number matters.
+//! Count limits: messages, keywords, mailboxes, subscriptions. Entries are applied in batches where only their number matters.
 
 use mail_model::{MailboxId, SystemFlags};
 
@@ -17,7 +16,7 @@ use crate::testing::{ANN, uid};
 use crate::tests::golden::recorder::{Recorder, Sealed};
 use crate::uid_set::UidSet;
 
-/// The UIDs from one on to another.
+/// The UIDs from `from` to `to`.
 fn range(from: usize, to: usize) -> UidSet {
     let uid = |number: usize| uid(u32::try_from(number).expect("a UID"));
     UidSet::of_ranges([(uid(from), uid(to))])

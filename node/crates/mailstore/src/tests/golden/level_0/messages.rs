@@ -1,4 +1,4 @@
-//! Messages of one account: APPEND, flags and keywords, EXPUNGE, COPY, MOVE, threads, UIDLs, and what time makes of expunged ones.
+//! Messages of one account: APPEND, flags and keywords, EXPUNGE, COPY, MOVE, threads, UIDLs, and the expiry of expunged ones.
 
 use mail_model::{InternalDate, MailboxId, SystemFlags};
 

@@ -1,4 +1,4 @@
-//! The scripts of level 0: one for each log, by theme, so that the name of a log says where the program has changed.
+//! The scripts of level 0: one per log, by topic, so that the name of a failing log shows where the program has changed.
 
 mod deliveries;
 mod dice;

@@ -1,4 +1,4 @@
-//! A random history of the directory: every command, with few names and the accounts made last, so that commands meet each other.
+//! A random history of the directory. It uses every command, with few names and the newest accounts, so that commands interact.
 
 use mail_model::{AccountId, Address, Domain, NodeId, ReplicaId, ShelfId};
 use placement::Stage;

@@ -1,4 +1,4 @@
-//! A random history of a mail group: every command, with few names, so that commands meet each other, and time that passes.
+//! A random history of a mail group. It uses every command, with few names so that commands interact, and advances time.
 
 use mail_model::{AccountId, GroupId, MailboxId, SystemFlags, UidValidity};
 
@@ -274,7 +274,7 @@ fn of_queue(log: &Recorder, dice: &mut Dice) -> Sealed {
     }
 }
 
-/// The last account alone, so that the others last.
+/// Erases only the last account, so that the others survive.
 fn erase() -> Sealed {
     Sealed::mail(EraseAccount {
         account: AccountId(3),

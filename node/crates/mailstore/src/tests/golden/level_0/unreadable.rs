@@ -1,4 +1,4 @@
-//! Payloads that no program of level 0 sends: cut short, of other versions, from newer programs, or no commands at all.
+//! Payloads that no program of level 0 sends: truncated, of other versions, from newer programs, or not commands at all.
 
 use super::words::{INBOX, ensure};
 use crate::codec;
@@ -9,10 +9,10 @@ use crate::tests::golden::recorder::{Recorder, Sealed};
 use directory::testing::{domain, founding};
 use directory::{AddDomain, DirectoryCommand};
 
-/// What is no command for either machine, made of a command that is one.
+/// Derives payloads that are invalid for both machines from a valid command.
 fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {
     let mut all = vec![Vec::new()];
-    // Cut short everywhere, the version byte alone included.
+    // Truncated at every length, down to the version byte.
     all.extend((1..sealed.len()).map(|len| sealed[..len].to_vec()));
     let other_version = |version: u8| [&[version], &sealed[1..]].concat();
     all.extend([0, 2, 3, 0x7F, 0xFF].map(other_version));
@@ -26,7 +26,7 @@ fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {
         &[0x82, 1, 0x80],
         &[0x82, 1, 0x81, 0x80],
         &[0x82, 1, 5],
-        // Not two things, but one or three; or a map, a number, a text, null, an end.
+        // An array of one or three items instead of two; or a map, a number, a text, null, a break.
         &[0x81, 1],
         &[0x83, 1, 0x80, 0x80],
         &[0xA1, 1, 0x80],

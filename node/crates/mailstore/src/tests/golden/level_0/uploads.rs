@@ -1,4 +1,4 @@
-//! Bodies that arrive piece by piece, and what becomes of those that nobody finishes.
+//! Uploads in pieces, and the cleanup of unfinished ones.
 
 use mail_model::limits::MESSAGE_BYTES_MAX;
 use replication::piece::{PiecePlace, encode};

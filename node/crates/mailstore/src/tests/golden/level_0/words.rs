@@ -1,4 +1,4 @@
-//! Messages, flags and commands in few words, for the scripts.
+//! Shorthand constructors for the scripts: messages, flags and commands.
 //!
 //! Invariant: nothing is random. Ids are made of numbers that the scripts give.
 
@@ -37,7 +37,7 @@ pub(super) fn structure(bytes: usize) -> StructureRow {
     }
 }
 
-/// A message that comes with its command.
+/// An inline body.
 pub(crate) fn inline(text: &str) -> BodySource {
     BodySource::Inline {
         facts: facts(text.as_bytes()),
@@ -45,7 +45,7 @@ pub(crate) fn inline(text: &str) -> BodySource {
     }
 }
 
-/// A message that the group has.
+/// A body that the group has already stored.
 pub(crate) fn stored(body: u64) -> BodySource {
     BodySource::Stored { body: LogIndex(body) }
 }
@@ -90,7 +90,7 @@ pub(crate) fn append(mailbox: MailboxId, seed: u64, messages: Vec<AppendItem>) -
     }
 }
 
-/// A delivery that stands for itself; the number makes its ids and its time.
+/// A standalone delivery. Its ids and its time derive from the number.
 pub(crate) fn deliver(number: u64, source: BodySource, recipients: Vec<DeliverTo>) -> Deliver {
     Deliver {
         seed: IdSeed(id(number)),

@@ -1,4 +1,4 @@
-//! The script of level 4 in which nodes and shelves come and go.
+//! The script of level 4 in which nodes and shelves are added and removed.
 
 use directory::testing::{founding, newcomer};
 use directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
