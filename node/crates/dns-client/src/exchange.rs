@@ -46,8 +46,8 @@ async fn over_udp(
     responses.next().await.ok_or(Failure::Timeout)?.map_err(failure)
 }
 
-/// A server that restarts misses all the first datagrams. Without later ones the question would time out, for every caller that
-/// shares it, although the server is back.
+/// Keeps resending the request. A restarting server misses all the initial datagrams. Without retries the query would time out
+/// for every caller that shares it, even though the server is back.
 async fn resend(server: SocketAddr, request: &DnsRequest) -> Result<DnsResponse, Failure> {
     sleep(DNS_RESEND_INTERVAL).await;
     loop {

@@ -1,11 +1,11 @@
-//! Asks DNS servers, for the node and for the tool. It has no cache and no search list, and it validates nothing itself.
+//! DNS client for the node and the command-line tool. It has no cache and no search list, and does no DNSSEC validation itself.
 //!
-//! `exchange` talks to one server, and `usable` decides whether a response is an answer. Hickory's own pool of servers is not
-//! used: it ends a look-up at the first REFUSED, and drops the flags of an empty response.
+//! `exchange` talks to one server, and `usable` decides whether a response answers the query. Hickory's server pool is not used,
+//! because it ends a lookup at the first REFUSED and drops the flags of an empty response.
 //!
 //! Invariants
-//! - The failure of one server counts only if no other server answers.
-//! - A response without the records says "there are none" only if its server recurses, or has the zone.
+//! - A server's failure is reported only if no other server answers.
+//! - An empty response counts as a negative answer only if its server is recursive or authoritative for the zone.
 
 mod exchange;
 pub mod limits;
@@ -26,7 +26,7 @@ use tokio::time::{Instant, timeout_at};
 
 use self::limits::{DNS_NEXT_SERVER_DELAY, DNS_SERVERS_AT_ONCE};
 
-/// How a server is reached.
+/// The transport used to reach a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Transport {
     /// UDP, and TCP if the response is truncated.
@@ -37,28 +37,28 @@ pub enum Transport {
     Tcp,
 }
 
-/// Whom a client asks, and how.
+/// The servers that a client queries, and its options.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// In the order in which they are asked.
+    /// The servers, in the order in which they are queried.
     pub servers: Vec<SocketAddr>,
-    /// How they are reached.
+    /// The transport for all servers.
     pub transport: Transport,
-    /// False for servers that are to answer from their own zones.
+    /// False to query authoritative servers, which answer from their own zones.
     pub is_recursive: bool,
     /// Whether to ask for the AD bit (RFC 6840 section 5.7).
     pub wants_authentic_data: bool,
-    /// For one question, at all servers together.
+    /// Total timeout for one query, across all servers.
     pub timeout: Duration,
 }
 
-/// Why there is no answer.
+/// Why a query failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
     /// No response came in time.
     #[error("there is no answer")]
     Timeout,
-    /// The network or the protocol has failed.
+    /// A network or protocol error.
     #[error("there is no answer: {0}")]
     Transport(String),
     /// The response has an error code.
@@ -67,7 +67,7 @@ pub enum Failure {
     /// The response is a referral.
     #[error("the server only refers to other servers")]
     Referral,
-    /// The response lacks the records, and its server cannot know that there are none.
+    /// The response has no matching records, and its server is neither recursive nor authoritative.
     #[error("the server does not recurse, and does not have the zone")]
     Lame,
 }
@@ -77,28 +77,29 @@ type Outcome = Result<DnsResponse, Failure>;
 /// A question, and whether DNSSEC checks are disabled for it.
 type Question = (Query, bool);
 
-/// A client of some servers. Cheap to clone.
+/// A DNS client for a fixed list of servers. Cheap to clone.
 #[derive(Clone)]
 pub struct Client(Arc<Inner>);
 
 struct Inner {
     config: Config,
-    /// Callers with the same question share one exchange: a burst of mail from one sender asks for the same few names.
+    /// Callers with the same query share one exchange, because a burst of mail from one sender looks up the same few names.
     in_flight: Mutex<HashMap<Question, WeakShared<BoxFuture<'static, Outcome>>>>,
 }
 
 impl Client {
-    /// Opens no socket yet.
+    /// Creates a client without opening a socket.
     #[must_use]
     pub fn new(config: Config) -> Self {
         let in_flight = Mutex::default();
         Self(Arc::new(Inner { config, in_flight }))
     }
 
-    /// The first response that answers the query: it has the records, or says with authority that there are none. Cancel safe.
+    /// Returns the first response that has the records or is a reliable negative answer. Cancel safe.
     ///
     /// # Errors
-    /// When no server gives one. SERVFAIL is reported in preference to other failures, since it may stand for bogus records.
+    /// Fails if no server gives such a response. SERVFAIL takes precedence over other failures, since it may indicate bogus
+    /// records.
     pub async fn ask(&self, query: &Query, is_checking_disabled: bool) -> Result<DnsResponse, Failure> {
         let question = (query.clone(), is_checking_disabled);
         let shared = {
@@ -121,11 +122,11 @@ impl Inner {
     }
 }
 
-/// One question on its way. It leaves the table when it is answered, or when its last caller gives up.
+/// A query in flight. It is removed from the table when it is answered, or when its last caller is cancelled.
 struct Flight(Arc<Inner>, Question);
 
 impl Flight {
-    /// Asks the first servers at once, and a further one after each failure and each [`DNS_NEXT_SERVER_DELAY`].
+    /// Queries the first servers concurrently, then one more after each failure and each [`DNS_NEXT_SERVER_DELAY`].
     async fn run(&self) -> Outcome {
         let config = &self.0.config;
         let deadline = Instant::now() + config.timeout;

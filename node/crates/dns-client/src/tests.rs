@@ -1,4 +1,4 @@
-//! The client against servers on loopback.
+//! Tests of the client against servers on loopback.
 
 use std::net::IpAddr;
 
@@ -113,7 +113,8 @@ async fn nxdomain_with_ns_records_and_no_soa_is_an_answer() {
     assert_eq!(ask(&client(&[server(Some("RA NXDOMAIN NS")).await])).await, Ok(0));
 }
 
-/// The good server needs a second exchange over TCP, so the bad one is heard first. In third place it is not even asked before.
+/// The good server needs a second exchange over TCP, so the bad server's response arrives first. When the good server is third in
+/// the list, it is not even queried until then.
 #[tokio::test]
 async fn bad_servers_change_nothing_while_one_answers() {
     let good = server(Some("RA TC")).await;

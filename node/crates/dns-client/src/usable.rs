@@ -5,7 +5,7 @@ use hickory_resolver::proto::rr::{Record, RecordType};
 
 use crate::Failure;
 
-/// Succeeds if the response has the records, or if its word counts that there are none.
+/// Succeeds if the response has the records, or is a reliable negative answer.
 pub(crate) fn check(response: &DnsResponse, query: &Query, is_recursive: bool) -> Result<(), Failure> {
     let code = response.response_code;
     if !matches!(code, ResponseCode::NoError | ResponseCode::NXDomain) {
@@ -15,7 +15,7 @@ pub(crate) fn check(response: &DnsResponse, query: &Query, is_recursive: bool) -
         return Err(Failure::Transport("the response is truncated".to_owned()));
     }
     let has = |records: &[Record], kind| records.iter().any(|record| record.record_type() == kind);
-    // Whoever asks a name server itself also wants its aliases, and the NS records of a delegation.
+    // A caller that queries an authoritative server directly also wants its aliases, and the NS records of a delegation.
     if has(&response.answers, query.query_type()) || !is_recursive && response.contains_answer() {
         return Ok(());
     }
@@ -23,7 +23,7 @@ pub(crate) fn check(response: &DnsResponse, query: &Query, is_recursive: bool) -
     if !is_denial && response.answers.is_empty() && has(&response.authorities, RecordType::NS) {
         return Err(Failure::Referral);
     }
-    // A server that does not recurse stops at an alias that leads out of its zones.
+    // A non-recursive server stops at an alias that points outside its zones.
     let has_zone = response.authoritative && (is_denial || response.answers.is_empty());
     match response.recursion_available || has_zone {
         true => Ok(()),

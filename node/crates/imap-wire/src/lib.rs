@@ -1,17 +1,17 @@
-//! The wire of IMAP4rev1 (RFC 3501) and IMAP4rev2 (RFC 9051): octets become commands, replies become octets. No I/O, no clock,
-//! no threads.
+//! Wire protocol of IMAP4rev1 (RFC 3501) and IMAP4rev2 (RFC 9051): parses commands and serializes replies. No I/O, no clock, no
+//! threads.
 //!
-//! Served besides: LITERAL+ (RFC 7888), SASL-IR (RFC 4959), IDLE (RFC 2177), UIDPLUS (RFC 4315), NAMESPACE (RFC 2342),
+//! Also supported: LITERAL+ (RFC 7888), SASL-IR (RFC 4959), IDLE (RFC 2177), UIDPLUS (RFC 4315), NAMESPACE (RFC 2342),
 //! UNSELECT (RFC 3691), MOVE (RFC 6851), ID (RFC 2971), CHILDREN (RFC 3348), SPECIAL-USE (RFC 6154).
 //! ENABLE (RFC 5161) turns on IMAP4rev2, UTF8=ACCEPT (RFC 6855, RFC 9755), CONDSTORE and QRESYNC (RFC 7162).
 //! `response/capability.rs` has the whole list.
 //!
-//! - [`ImapServer`] takes what the client sends and gives one [`Event`] at a time, when asked.
-//! - [`Command`] and what it is made of are legal values; text from the wire ends here.
+//! - [`ImapServer`] consumes the client's input and yields one [`Event`] at a time, on request.
+//! - [`Command`] and its parts are validated values. Raw wire text does not leave this crate.
 //! - [`response`] writes replies.
-//! - [`limits`] has every bound.
+//! - [`limits`] defines all limits.
 //!
-//! Must not know: mailboxes that exist, messages, passwords, sockets, time. Knows `mail_model` alone.
+//! Must not know: which mailboxes exist, messages, passwords, sockets, time. Depends only on `mail_model`.
 
 pub mod command;
 pub mod limits;

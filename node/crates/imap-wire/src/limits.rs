@@ -1,33 +1,33 @@
-//! Every bound of the IMAP wire, in one place, with the relations between them proved.
+//! All limits of the IMAP wire protocol. Compile-time assertions check the relations between them.
 //!
-//! Must not know: what the configuration of a cluster may change; that comes in as [`AppendLimit`].
+//! Must not know: limits that the cluster configuration can change. Those are passed in as [`AppendLimit`].
 
 use std::time::Duration;
 
 use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 use mail_model::{KEYWORD_BYTES_MAX, NAME_BYTES_MAX, SASL_TEXT_BYTES_MAX};
 
-/// Longest line without its literals. RFC 2683 3.2.1.5 asks for 8,000 octets; clients with long UID sets send more.
-/// A longer one ends the connection, since nothing says where its command ends.
+/// Longest line without its literals. RFC 2683 3.2.1.5 asks for 8,000 octets; clients with long UID sets send more. A longer line
+/// closes the connection, because the end of its command cannot be determined.
 pub const LINE_BYTES_MAX: usize = 64 << 10;
-/// The same before log-in; OAuth tokens, Kerberos tickets and a full ID have to fit.
+/// Longest line before login. OAuth tokens, Kerberos tickets and a full ID must fit.
 pub const LINE_BYTES_MAX_BEFORE_LOGIN: usize = 32 << 10;
 
-/// Largest literal that is collected: names, patterns, search strings, passwords.
+/// Largest literal that is buffered: names, patterns, search strings, passwords.
 pub const LITERAL_BYTES_MAX: usize = 16 << 10;
-/// The same before log-in.
+/// Largest literal before login.
 pub const LITERAL_BYTES_MAX_BEFORE_LOGIN: usize = 2 << 10;
 
-/// Largest command, all its lines and collected literals together.
+/// Largest command, counting all its lines and buffered literals.
 pub const COMMAND_BYTES_MAX: usize = 128 << 10;
-/// The same for SETMETADATA, whose literals are the values of entries.
+/// Largest SETMETADATA command, whose literals are entry values.
 pub const SETMETADATA_BYTES_MAX: usize = 512 << 10;
 
-/// Bytes that wait for [`crate::ImapServer::poll`]; at more than that the caller stops reading from the socket, and
-/// TCP makes the client wait.
+/// Input bytes buffered for [`crate::ImapServer::poll`]. Above this the caller stops reading from the socket, and TCP applies
+/// backpressure to the client.
 pub const INPUT_BYTES_MAX: usize = LINE_BYTES_MAX + (4 << 10);
 
-/// An empty input buffer that has grown beyond this is given back, so that idle sessions stay small.
+/// An empty input buffer larger than this is freed, so that idle sessions stay small.
 pub const INPUT_KEEP_BYTES: usize = 4 << 10;
 
 /// Longest tag; clients use about five octets.
@@ -36,15 +36,15 @@ pub const TAG_BYTES_MAX: usize = 128;
 /// Longest name of a SASL mechanism (RFC 4422 3.1).
 pub const MECHANISM_BYTES_MAX: usize = 20;
 
-/// Bad commands in a row, after which the client is taken for something else and sent away.
+/// Consecutive bad commands after which the peer is assumed not to be an IMAP client and is disconnected.
 pub const ERRORS_MAX: u32 = 20;
-/// The same before log-in, where HTTP and port scanners come by.
+/// Consecutive bad commands before login, when the peer may be an HTTP client or a port scanner.
 pub const ERRORS_MAX_BEFORE_LOGIN: u32 = 5;
 
 /// Members of a sequence set; a line full of five-digit UIDs has fewer.
 pub const SEQUENCE_MEMBERS_MAX: usize = 16_384;
 
-/// Depth of NOT, OR and parentheses in SEARCH; evaluation recurses as deep.
+/// Nesting depth of NOT, OR and parentheses in SEARCH. Also bounds the recursion during evaluation.
 pub const SEARCH_DEPTH_MAX: usize = 32;
 /// Search keys in one command.
 pub const SEARCH_KEYS_MAX: usize = 1_000;
@@ -59,7 +59,7 @@ pub const FIELD_NAMES_MAX: usize = 200;
 /// Keywords in one STORE or APPEND; a message holds no more (DESIGN M7).
 pub const KEYWORDS_MAX: usize = 100;
 
-/// Messages of one APPEND (MULTIAPPEND). All of them become one entry of a log.
+/// Messages in one APPEND (MULTIAPPEND). Together they become one log entry.
 pub const APPEND_MESSAGES_MAX: usize = 500;
 
 /// Field-value pairs of one ID (RFC 2971 3.3).
@@ -69,24 +69,24 @@ pub const ID_FIELD_BYTES_MAX: usize = 30;
 /// Longest value of ID in octets (RFC 2971 3.3).
 pub const ID_VALUE_BYTES_MAX: usize = 1_024;
 
-/// Longest LIST pattern, reference included, in octets of UTF-8; a longer one could match no name but through its
+/// Longest LIST pattern, reference included, in octets of UTF-8. A longer one could match a name only if the excess were
 /// wildcards.
 pub const PATTERN_BYTES_MAX: usize = 2 * NAME_BYTES_MAX;
 
-/// Patterns of one LIST (RFC 5258 3); each is held against every name.
+/// Patterns in one LIST (RFC 5258 3). Each is matched against every name.
 pub const PATTERNS_MAX: usize = 32;
 
-/// Without a command for so long, an authenticated session ends (RFC 3501 5.4 asks for at least 30 minutes).
+/// Inactivity timeout of an authenticated session (RFC 3501 5.4 asks for at least 30 minutes).
 pub const AUTOLOGOUT: Duration = Duration::from_secs(30 * 60);
-/// The same before log-in: clients connect, and then ask their users for the password.
+/// Inactivity timeout before login. Some clients connect first and then prompt the user for the password.
 pub const AUTOLOGOUT_BEFORE_LOGIN: Duration = Duration::from_secs(3 * 60);
-/// How often a session in IDLE is sent something, so that address translators on the way keep its connection.
+/// Keepalive interval during IDLE, so that NAT devices do not drop the connection.
 pub const IDLE_KEEPALIVE: Duration = Duration::from_secs(2 * 60);
 
 /// Longest string that is quoted; RFC 2683 3.4.2 advises against long ones.
 pub const QUOTED_BYTES_MAX: usize = 1_000;
 
-/// Ranges of UIDs in one VANISHED; more take further lines.
+/// UID ranges in one VANISHED line. Further ranges go on additional lines.
 pub const VANISHED_RANGES_MAX: usize = 300;
 
 const _: () = assert!(INPUT_BYTES_MAX > LINE_BYTES_MAX, "a line that is allowed must fit");
@@ -105,7 +105,7 @@ const _: () = assert!(
     LITERAL_BYTES_MAX_BEFORE_LOGIN >= SASL_TEXT_BYTES_MAX,
     "any password may come as literal"
 );
-// Modified UTF-7 takes at most 8/3 octets and its two marks for two octets of UTF-8.
+// For two octets of UTF-8, modified UTF-7 needs at most 8/3 octets plus its two shift characters.
 const _: () = assert!(
     LITERAL_BYTES_MAX >= 5 * NAME_BYTES_MAX,
     "any mailbox name may come as literal"
@@ -118,7 +118,7 @@ const _: () = assert!(
 const _: () = assert!(AUTOLOGOUT.as_secs() >= 30 * 60);
 const _: () = assert!(IDLE_KEEPALIVE.as_secs() < AUTOLOGOUT.as_secs());
 
-/// Largest message that APPEND may bring, in octets; as the cluster is configured.
+/// Largest message that APPEND accepts, in octets. Comes from the cluster configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AppendLimit(pub u64);
 

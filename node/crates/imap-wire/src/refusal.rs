@@ -1,18 +1,18 @@
-//! Why a command is refused before anything was done: the reply that the client gets for it.
+//! The reply to a command that is rejected before it is executed.
 //!
-//! Must not know: the mail store's reasons; those are the session's.
+//! Must not know: the mail store's errors. The session handles those.
 
 use std::borrow::Cow;
 
 use crate::response::Code;
 use crate::tag::Tag;
 
-/// Whose fault, in the words of the reply (RFC 3501 7.1.2, 7.1.3).
+/// The status of the reply (RFC 3501 7.1.2, 7.1.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RefusalKind {
-    /// Understood, but it cannot be done.
+    /// The command is valid but cannot be executed.
     No,
-    /// Not understood, or not legal now.
+    /// The command is malformed, or not allowed in this state.
     Bad,
 }
 
@@ -22,11 +22,11 @@ pub enum RefusalKind {
 pub struct Refusal {
     /// NO or BAD.
     pub kind: RefusalKind,
-    /// What a program may read.
+    /// The machine-readable response code.
     pub code: Option<Code<'static>>,
-    /// What a human may read.
+    /// The human-readable text.
     pub text: Cow<'static, str>,
-    /// The command was to save its result, so the saved one is empty now (RFC 5182 2.1).
+    /// The failed command had the SAVE option, so the saved search result must be cleared (RFC 5182 2.1).
     pub empties_saved: bool,
     /// The command was a SELECT or EXAMINE that failed, so no mailbox is selected now (RFC 3501 6.3.1).
     pub closes_mailbox: bool,
@@ -55,20 +55,20 @@ impl Refusal {
         }
     }
 
-    /// The refusal of the command of `tag`.
+    /// Attaches the tag of the rejected command.
     pub(crate) fn of(self, tag: Option<Tag>) -> Rejected {
         Rejected { tag, refusal: self }
     }
 }
 
-/// A refused command: its reply is to be sent, and the connection goes on.
+/// A rejected command. The session sends the reply and keeps the connection open.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rejected {
-    /// The tag to answer under; `None` when not even that could be read.
+    /// The tag for the response. `None` if the tag could not be parsed.
     pub tag: Option<Tag>,
-    /// The answer.
+    /// The reply.
     pub refusal: Refusal,
 }
 
-/// What reading a part of a command gives.
+/// The result of parsing part of a command.
 pub(crate) type Parse<T> = Result<T, Refusal>;

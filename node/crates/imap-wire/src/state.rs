@@ -2,21 +2,21 @@
 
 use crate::command::Command;
 
-/// Where a session stands. The session tells the machine when it changes.
+/// The session state. The session reports each change to the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SessionState {
-    /// Connected; nobody has logged in.
+    /// Connected, but not logged in.
     NotAuthenticated,
-    /// Logged in, without a mailbox.
+    /// Logged in, with no mailbox selected.
     Authenticated,
-    /// With a mailbox.
+    /// A mailbox is selected.
     Selected,
     /// After BYE.
     Logout,
 }
 
 impl SessionState {
-    /// Whether somebody has logged in.
+    /// Whether the client has logged in.
     #[must_use]
     pub const fn is_authenticated(self) -> bool {
         matches!(self, Self::Authenticated | Self::Selected)

@@ -5,14 +5,14 @@ use std::fmt;
 use crate::limits::TAG_BYTES_MAX;
 use crate::syntax::is_astring_char;
 
-/// What a client puts before a command and the server before its answer.
+/// The identifier that a client puts before a command, and that the server repeats in its response.
 ///
-/// Invariant: 1 to [`TAG_BYTES_MAX`] characters of `astring` without `+`, so that it can be written as it stands.
+/// Invariant: 1 to [`TAG_BYTES_MAX`] characters of `astring` without `+`, so that it can be written without quoting.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Tag(Box<str>);
 
 impl Tag {
-    /// `None` when `text` is no tag.
+    /// Returns `None` if `text` is not a valid tag.
     #[must_use]
     pub fn new(text: &[u8]) -> Option<Self> {
         let is_legal = |byte: &u8| is_astring_char(*byte) && *byte != b'+';

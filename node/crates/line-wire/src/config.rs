@@ -1,9 +1,9 @@
-//! What differs between one listener and another, whatever the protocol.
+//! Per-listener settings that are common to all protocols.
 
-/// What a connection has of TLS.
+/// The TLS state of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tls {
-    /// Neither in use nor to be had.
+    /// Not in use and not available.
     Absent,
     /// A command starts it: STARTTLS (RFC 3207), or STLS (RFC 2595).
     Offered,
@@ -11,7 +11,7 @@ pub enum Tls {
     Active,
 }
 
-/// Where passwords are taken. Which networks may send them in clear text is decided by whoever makes the machine.
+/// When authentication is offered. The creator of the state machine decides which networks may send passwords in clear text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AuthPolicy {
     /// Offered now.
@@ -23,7 +23,7 @@ pub enum AuthPolicy {
 }
 
 impl AuthPolicy {
-    /// Whether passwords are taken now, on a connection that has `tls`.
+    /// Whether authentication is offered on a connection in state `tls`.
     #[must_use]
     pub fn is_offered(self, tls: Tls) -> bool {
         match self {

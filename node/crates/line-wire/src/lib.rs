@@ -1,12 +1,12 @@
-//! What servers of line protocols (SMTP, POP3) have in common, without I/O and without a clock: waiting input, the limits
-//! of a line, pipelining, the lines of AUTH, the way into TLS, and how long a client may take.
+//! Shared server code for line protocols (SMTP, POP3), without I/O and without a clock: input buffering, line limits, pipelining,
+//! AUTH exchanges, the upgrade to TLS, and timeouts.
 //!
 //! | part | who uses it |
 //! |---|---|
-//! | [`Machine`] | the session: it gives what came, takes what is to be sent, and works off events |
-//! | [`Lines`] | the machine of a protocol: it asks for the next line, and adds grammar, states and words |
+//! | [`Machine`] | the session: it feeds input, takes output, and handles events |
+//! | [`Lines`] | a protocol's state machine: it reads lines, and adds grammar, states and reply texts |
 //!
-//! A protocol of its own crate has a `Server` with [`Lines`] inside, which implements [`Machine`].
+//! Each protocol has its own crate, with a `Server` that contains [`Lines`] and implements [`Machine`].
 //!
 //! Must not know: commands, replies, accounts, sockets.
 

@@ -1,16 +1,16 @@
-//! The part of a server's machine that does not depend on the protocol: what has come, what is to be sent, what the
-//! session has been asked, and since when the client keeps us waiting.
+//! The protocol-independent part of a server's state machine: the input and output buffers, the pending question to the session,
+//! and the timestamps for timeouts.
 //!
 //! Invariants
-//! - Replies leave in the order of the commands, since one command at a time is worked on. While a question is open,
-//!   input waits.
-//! - Never more than `input_bytes_max` bytes of input wait. No command is worked on while `output_bytes_pause` bytes of
-//!   replies do.
-//! - What came in clear text is never read after TLS has begun (RFC 3207 4.2, RFC 2595 4).
-//! - A command begins only behind CR LF or a body: a line that cannot be read is thrown away up to its CR LF.
+//! - Replies are sent in command order, because commands are processed one at a time. Input is not processed while a question is
+//!   pending.
+//! - At most `input_bytes_max` bytes of input are buffered. No command is processed while `output_bytes_pause` bytes of replies
+//!   are unsent.
+//! - Input received in clear text is never read after TLS has begun (RFC 3207 4.2, RFC 2595 4).
+//! - A command begins only after CR LF or a body. An invalid line is discarded up to its CR LF.
 //! - Nothing is read after the last event.
 //!
-//! Must not know: commands, and the words of replies.
+//! Must not know: commands, and reply texts.
 
 #[cfg(test)]
 mod tests;
@@ -26,131 +26,131 @@ use memchr::{memchr, memmem};
 use crate::machine::WrongAnswer;
 use crate::sasl::Response;
 
-/// What differs between protocols: bounds, which stand in the `limits.rs` of each, and habits.
+/// Per-protocol limits and behavior. Each protocol defines the limits in its `limits.rs`.
 #[derive(Debug)]
 pub struct Rules {
     /// Longest command line in octets, CR LF included.
     pub command_bytes_max: usize,
-    /// The same for a line of an AUTH exchange.
+    /// Longest line of an AUTH exchange.
     pub auth_line_bytes_max: usize,
-    /// What the command that begins such an exchange begins with, in upper case.
+    /// The prefix of the command that starts an AUTH exchange, in upper case.
     pub auth_verb: &'static str,
-    /// Most bytes of input that wait.
+    /// Maximum bytes of buffered input.
     pub input_bytes_max: usize,
-    /// Bytes of replies that may wait for the client before the next command is worked on.
+    /// Bytes of unsent replies at which command processing pauses.
     pub output_bytes_pause: usize,
-    /// Malformed or misplaced commands of one connection, then it is closed.
+    /// Malformed or out-of-sequence commands allowed before the connection is closed.
     pub errors_max: u32,
-    /// Unknown commands of one connection, then it is closed.
+    /// Unknown commands allowed before the connection is closed.
     pub unknown_commands_max: u32,
-    /// Failed log-ins of one connection; the last one closes it.
+    /// Failed logins per connection. The last one closes it.
     pub auth_failures_max: u32,
-    /// Whether a client may be told something between two commands. Where it may not, it hears at its next command that
-    /// it is locked out.
+    /// Whether the protocol allows unsolicited replies between commands. If not, a locked-out client is notified at its next
+    /// command.
     pub speaks_unasked: bool,
 }
 
-/// The events `E`, the questions `Q` and the bodies `B` of one connection of a protocol.
+/// The state of one connection, generic over the protocol's events `E`, questions `Q` and bodies `B`.
 #[derive(Debug)]
 pub struct Lines<E, Q, B> {
     rules: &'static Rules,
-    /// What comes next from the client.
+    /// The input expected next.
     pub mode: Mode<B>,
-    /// What the session has been asked, until it answers.
+    /// The pending question to the session.
     pub question: Option<Q>,
-    /// What the session is told next, first things first.
+    /// Events for the session, oldest first.
     pub events: VecDeque<E>,
-    /// What the client has sent and nobody has read.
+    /// Received input that is not yet parsed.
     pub input: BytesMut,
-    /// What is to be sent.
+    /// Output that is not yet sent.
     pub output: BytesMut,
     /// The names of the SASL mechanisms that the session offers.
     pub mechanisms: &'static [&'static str],
     /// When the line or the body that is being read began.
     begun: Instant,
-    /// When the client last sent something.
+    /// When input was last received.
     heard: Instant,
     errors: u32,
     unknown_commands: u32,
     auth_failures: u32,
     is_stopping: bool,
     is_locked_out: bool,
-    /// What is to be worked on before anything else.
+    /// An item that is processed before any further input.
     urgent: Option<Read>,
 }
 
-/// What comes next from the client.
+/// The input expected next.
 #[derive(Debug)]
 pub enum Mode<B> {
     /// A command.
     Command,
     /// A response of an AUTH exchange.
     Response,
-    /// The rest of a line that cannot be read, which is thrown away.
+    /// The rest of an invalid line, which is discarded.
     Skip {
-        /// What is reported at its end, unless that was done before.
+        /// The fault to report at the end of the line. `None` if it was already reported.
         fault: Option<Fault>,
     },
-    /// Something that is no line, or nothing while something long is sent. The protocol reads and sends it.
+    /// A body that is being received, or a long reply that is being sent. The protocol handles both itself.
     Body(B),
     /// Nothing until TLS is negotiated.
     Handshake,
-    /// Nothing any more.
+    /// The connection is closed.
     Closed,
 }
 
-/// What the protocol has to work on next.
+/// The next item for the protocol to process.
 #[derive(Debug)]
 pub enum Read {
     /// A command line without its CR LF.
     Command(BytesMut),
     /// The answer to a challenge.
     Response(Response),
-    /// A line that cannot be read: an error of the client.
+    /// An invalid line. This is a client error.
     Fault(Fault),
-    /// So many bytes of a line that cannot be read were thrown away.
+    /// This many bytes of an invalid line were discarded.
     Skipped(usize),
-    /// The [`Mode::Body`] goes on, if there is input or room for it.
+    /// Continue the [`Mode::Body`], if there is input or output buffer space.
     Body,
-    /// The connection is to be closed.
+    /// The connection must be closed.
     Close(Cause),
 }
 
-/// Why a line is not read.
+/// Why a line is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// It has a line feed alone. What some server before us took for one line must not be two here.
+    /// The line has a bare LF. Input that an upstream server treated as one line must not become two lines here.
     BareLineFeed,
     /// It is longer than allowed.
     TooLong {
         /// Whether it belongs to an AUTH exchange.
         is_auth: bool,
     },
-    /// The client gives an AUTH exchange up.
+    /// The client cancelled an AUTH exchange.
     Cancelled,
     /// A response that is not in base64.
     NotBase64,
 }
 
-/// Why a connection is to be closed, whatever the protocol.
+/// A protocol-independent reason to close a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// Too many malformed or misplaced commands.
+    /// Too many malformed or out-of-sequence commands.
     Errors,
     /// Too many unknown commands.
     UnknownCommands,
-    /// Too many failed log-ins.
+    /// Too many failed logins.
     AuthFailures,
     /// The client was silent for too long.
     TimedOut,
-    /// The node stops.
+    /// The node is shutting down.
     ShuttingDown,
-    /// Whoever logged in may do so no more.
+    /// The authenticated user is no longer allowed to log in.
     LockedOut,
 }
 
 impl<E, Q, B> Lines<E, Q, B> {
-    /// A connection that has just been opened. The greeting is the protocol's.
+    /// Creates the state of a new connection. The protocol sends the greeting.
     #[must_use]
     pub fn new(rules: &'static Rules, now: Instant) -> Self {
         Self {
@@ -205,8 +205,8 @@ impl<E, Q, B> Lines<E, Q, B> {
         self.output.split().freeze()
     }
 
-    /// See [`Machine::deadline`](crate::Machine::deadline). A client has `patience` for its next command, and for one line
-    /// from its first byte to its last, so that dripping bytes hold no connection for ever.
+    /// See [`Machine::deadline`](crate::Machine::deadline). `patience` is the timeout for the next command to start. It also
+    /// bounds one line from its first byte to its last, so a client that trickles bytes cannot hold the connection forever.
     #[must_use]
     pub fn deadline(&self, waiting_since: Instant, patience: Duration) -> Instant {
         let is_within_line = !self.input.is_empty() || matches!(self.mode, Mode::Skip { .. });
@@ -214,7 +214,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         since + patience
     }
 
-    /// The same within a body: a client may pause for so long, and has so much time for the `whole`.
+    /// The deadline within a body. `pause` is the inactivity timeout, and `whole` is the timeout for the entire body.
     #[must_use]
     pub fn deadline_of_body(&self, waiting_since: Instant, pause: Duration, whole: Duration) -> Instant {
         (waiting_since + pause).min(self.begun + whole)
@@ -235,7 +235,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         self.is_locked_out = true;
     }
 
-    /// What is to be worked on next. `None` until more comes, a question is answered, or output is taken.
+    /// Returns the next item to process, or `None` until input arrives, a question is answered, or output is taken.
     pub fn read(&mut self) -> Option<Read> {
         if self.is_closed() {
             return None;
@@ -264,7 +264,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         if self.input.is_empty() {
             return None;
         }
-        // What it belongs to matters only where it is long.
+        // Whether this is an AUTH line matters only for long lines.
         let is_auth = self.input.len() >= self.rules.command_bytes_max && self.is_auth_line();
         let bytes_max = if is_auth {
             self.rules.auth_line_bytes_max
@@ -286,7 +286,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
         let mode = std::mem::replace(&mut self.mode, Mode::Command);
         if !line.ends_with(b"\r\n") {
-            // The client hears it at once: one that never sends CR LF would wait in vain.
+            // Reply at once. A client that never sends CR LF would otherwise wait in vain.
             self.mode = Mode::Skip { fault: None };
             return Some(Read::Fault(Fault::BareLineFeed));
         }
@@ -314,14 +314,14 @@ impl<E, Q, B> Lines<E, Q, B> {
                 self.urgent = fault.map(Read::Fault);
                 end + 2
             }
-            // A CR waits for its LF.
+            // Keep a trailing CR, since its LF may follow.
             None => self.input.len() - usize::from(self.input.ends_with(b"\r")),
         };
         self.input.advance(skipped);
         (skipped > 0).then_some(Read::Skipped(skipped))
     }
 
-    /// The offered mechanism of this name, which a client may write in any case.
+    /// Looks up an offered mechanism by name, ignoring case.
     #[must_use]
     pub fn mechanism(&self, name: &str) -> Option<&'static str> {
         let mut offered = self.mechanisms.iter().copied();
@@ -335,19 +335,19 @@ impl<E, Q, B> Lines<E, Q, B> {
         self.mode = Mode::Response;
     }
 
-    /// Asks the session. `event` is what it is told.
+    /// Records `question` as pending and queues `event` for the session.
     pub fn ask(&mut self, question: Q, event: E) {
         self.question = Some(question);
         self.events.push_back(event);
     }
 
-    /// What comes next is no line.
+    /// Switches from lines to `body`.
     pub fn begin_body(&mut self, body: B) {
         self.begun = self.heard;
         self.mode = Mode::Body(body);
     }
 
-    /// What comes next is a command again. Returns the body, if there was one.
+    /// Switches back to commands. Returns the body, if there was one.
     pub fn end_body(&mut self) -> Option<B> {
         match std::mem::replace(&mut self.mode, Mode::Command) {
             Mode::Body(body) => {
@@ -361,23 +361,23 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
     }
 
-    /// Whether what comes now is no line.
+    /// Whether a body is in progress.
     #[must_use]
     pub fn is_in_body(&self) -> bool {
         matches!(self.mode, Mode::Body(_))
     }
 
-    /// The client has been told to begin TLS. Everything that came behind its command in clear text is dropped unread: it
-    /// may be an attacker's.
+    /// Call after the reply that starts TLS. Discards all clear text received after the command, since an attacker may have
+    /// injected it.
     pub fn await_handshake(&mut self) {
         self.input.clear();
         self.mode = Mode::Handshake;
     }
 
-    /// TLS has been negotiated: the client begins anew.
+    /// Call when the TLS handshake is complete. The client starts over.
     ///
     /// # Errors
-    /// When nobody waited for it.
+    /// Fails if no handshake was expected.
     pub fn tls_started(&mut self, now: Instant) -> Result<(), WrongAnswer> {
         if !matches!(self.mode, Mode::Handshake) {
             return Err(WrongAnswer);
@@ -387,7 +387,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         Ok(())
     }
 
-    /// Counts a malformed or misplaced command.
+    /// Counts a malformed or out-of-sequence command.
     pub fn count_error(&mut self) {
         self.errors += 1;
         if self.errors > self.rules.errors_max {
@@ -395,7 +395,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
     }
 
-    /// Counts an unknown command. It is an error besides.
+    /// Counts an unknown command. The protocol also counts it as an error.
     pub fn count_unknown_command(&mut self) {
         self.unknown_commands += 1;
         if self.unknown_commands > self.rules.unknown_commands_max {
@@ -403,7 +403,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
     }
 
-    /// Counts a log-in that the session refused.
+    /// Counts a login that the session rejected.
     pub fn count_auth_failure(&mut self) {
         self.auth_failures += 1;
         if self.auth_failures >= self.rules.auth_failures_max {
@@ -411,12 +411,13 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
     }
 
-    /// Has the protocol close the connection next. The first cause counts.
+    /// Makes the protocol close the connection next. The first cause wins.
     fn end(&mut self, cause: Cause) {
         self.urgent.get_or_insert(Read::Close(cause));
     }
 
-    /// Ends the connection with its last `event`, unless it has ended. The open question and the input are dropped.
+    /// Closes the connection with `event` as its last event, unless it is already closed. Discards the pending question and the
+    /// input.
     pub fn close(&mut self, event: E) {
         if !self.is_closed() {
             self.events.push_back(event);

@@ -1,25 +1,25 @@
-//! What a session does with the machine of any line protocol.
+//! The interface between a session and the state machine of a line protocol.
 
 use std::time::Instant;
 
 use bytes::Bytes;
 
-/// An answer that does not fit the question that is open, or comes while none is.
+/// The session's answer does not match the pending question, or no question is pending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the answer fits no open question")]
 pub struct WrongAnswer;
 
 /// The server's side of one connection.
 ///
-/// A session gives what it reads to [`receive`](Self::receive), works off [`next_event`](Self::next_event) until there is
-/// none, sends [`take_output`](Self::take_output), and goes on with the events until there is no output either; then it
-/// reads on while the machine [wants input](Self::wants_input). Some events are questions: the machine of each protocol
-/// has methods that answer them.
+/// A session passes its input to [`receive`](Self::receive), drains [`next_event`](Self::next_event), and sends
+/// [`take_output`](Self::take_output). It repeats the last two steps until there are no events and no output. Then it reads more,
+/// as long as the machine [wants input](Self::wants_input). Some events are questions, which the session answers through
+/// protocol-specific methods.
 pub trait Machine {
-    /// What the machine tells and asks.
+    /// The notifications and questions for the session.
     type Event;
 
-    /// How many bytes the machine takes now. While it is zero, nothing is to be read from the client.
+    /// Free space in the input buffer, in bytes. While it is zero, do not read from the client.
     fn room(&self) -> usize;
 
     /// Whether the machine takes input now.
@@ -27,49 +27,49 @@ pub trait Machine {
         self.room() > 0
     }
 
-    /// Takes bytes from the client, and returns how many: at most [`room`](Self::room). Those left over are to be given
-    /// again once there is room. On a closed connection they are taken and dropped.
+    /// Buffers bytes from the client and returns how many were accepted: at most [`room`](Self::room). Pass the rest again when
+    /// there is space. A closed connection accepts and discards all bytes.
     fn receive(&mut self, bytes: &[u8], now: Instant) -> usize;
 
-    /// The next event, if the input yields one, no question is open, and the client has room for replies.
+    /// Returns the next event, if the input yields one, no question is pending, and the output buffer is not full.
     fn next_event(&mut self) -> Option<Self::Event>;
 
     /// The bytes to be sent to the client. Empty when there are none.
     fn take_output(&mut self) -> Bytes;
 
-    /// TLS has been negotiated: the client begins anew, with nothing that was known of it (RFC 3207 4.2).
+    /// Call when the TLS handshake is complete. The client starts over, and all state learned from it is discarded (RFC 3207
+    /// 4.2).
     ///
     /// # Errors
-    /// When the machine was not told before that TLS can be started.
+    /// Fails if the session has not approved the start of TLS.
     fn tls_started(&mut self, now: Instant) -> Result<(), WrongAnswer>;
 
-    /// Offers the SASL mechanisms of these names from now on, wherever passwords are taken. At first there are none.
+    /// Sets the SASL mechanisms to offer wherever authentication is allowed. Initially there are none.
     fn offer_mechanisms(&mut self, mechanisms: &'static [&'static str]);
 
     /// Answers a [`SaslStep`](crate::SaslStep): the exchange goes on with this challenge.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if no SASL step is pending.
     fn challenge(&mut self, challenge: &[u8]) -> Result<(), WrongAnswer>;
 
-    /// Answers the same: the response does not have the form of its mechanism. That is an error of the client, and ends the
-    /// exchange.
+    /// Answers a SASL step whose response is malformed for its mechanism. This counts as a client error and ends the exchange.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if no SASL step is pending.
     fn reject_response(&mut self) -> Result<(), WrongAnswer>;
 
-    /// By when the client must have sent something more, if the session has waited for it since `waiting_since`.
-    /// Not asked while a question is open or something is sent: then the client waits for us.
+    /// The deadline for more input, if the session has been waiting since `waiting_since`. Not used while a question is pending
+    /// or output is being sent, because then the client is waiting for the server.
     fn deadline(&self, waiting_since: Instant) -> Instant;
 
     /// The deadline has passed: closes the connection.
     fn time_out(&mut self);
 
-    /// The node stops: closes the connection as soon as the client has no answer and no message under way.
+    /// The node is shutting down. Closes the connection as soon as no reply or message is in progress.
     fn shut_down(&mut self);
 
-    /// Whoever logged in may do so no more: closes the connection as soon as the client has no answer and no message
-    /// under way, and may be told.
+    /// The authenticated user is no longer allowed to log in. Closes the connection as soon as no reply or message is in progress
+    /// and the protocol allows a reply.
     fn lock_out(&mut self);
 }

@@ -1,6 +1,6 @@
 //! How the lines of a SASL exchange reach the session (RFC 4954 4, RFC 5034 4).
 //!
-//! Must not know: what a mechanism says. The session reads responses and makes challenges.
+//! Must not know: the contents of a mechanism's messages. The session parses responses and creates challenges.
 
 use std::fmt;
 
@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 
 use crate::lines::Fault;
 
-/// What a client sends in an exchange, freed of base64. Never printed.
+/// A client's SASL response, decoded from base64. Never printed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Response(pub Vec<u8>);
 
@@ -20,7 +20,7 @@ impl fmt::Debug for Response {
 }
 
 impl Response {
-    /// Reads the response that comes with the command, where `=` is an empty one. `None` when it is no base64.
+    /// Parses the initial response sent with the command, where `=` means empty. Returns `None` for invalid base64.
     #[must_use]
     pub fn initial(word: &[u8]) -> Option<Self> {
         STANDARD.decode(if word == b"=" { &[] } else { word }).ok().map(Self)
@@ -35,11 +35,11 @@ impl Response {
     }
 }
 
-/// One step of a client.
+/// One client step of a SASL exchange.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SaslStep {
-    /// It begins an exchange by one of the offered mechanisms, perhaps with an initial response. An earlier exchange is over.
+    /// The client starts an exchange with an offered mechanism and an optional initial response. This ends any earlier exchange.
     Begin(&'static str, Option<Response>),
-    /// It answers the last challenge.
+    /// The client answers the last challenge.
     Response(Response),
 }

@@ -1,18 +1,18 @@
-//! Address lists (RFC 5322 3.4, 4.4) into the rows of ENVELOPE (RFC 3501 7.4.2), read leniently: whatever stands in a
-//! field gives some list, and a list that was begun is closed.
+//! Parses address lists (RFC 5322 3.4, 4.4) into the rows of ENVELOPE (RFC 3501 7.4.2). Parsing is lenient: any field value
+//! yields a list, and an unterminated group is closed.
 //!
-//! Encoded words stay as they are; quoting is taken away, comments are left out. A comment stands for the name where
-//! there is no phrase, as in `joe@example.org (Joe)`.
+//! Encoded words are left as they are. Quoting and comments are removed. If there is no phrase, a comment is used as the name, as
+//! in `joe@example.org (Joe)`.
 
 use crate::budget::Budget;
 use crate::limits::VALUE_OVERHEAD;
 use crate::params::{comment_len, unquote};
 use crate::part::{EnvelopeAddress, RawText};
 
-/// What a row costs beyond its values.
+/// The budget cost of a row, in addition to its values.
 const ROW_VALUES: usize = size_of::<EnvelopeAddress>().div_ceil(VALUE_OVERHEAD);
 
-/// Appends the addresses of `value` to `rows` until `budget` is spent but for `reserve` bytes.
+/// Appends the addresses of `value` to `rows` until only `reserve` bytes of `budget` are left.
 pub(crate) fn address_list(value: &[u8], reserve: usize, budget: &mut Budget, rows: &mut Vec<EnvelopeAddress>) {
     let mut reader = ListReader {
         reserve,
@@ -34,12 +34,12 @@ pub(crate) fn address_list(value: &[u8], reserve: usize, budget: &mut Budget, ro
     reader.end_group();
 }
 
-/// What was read of the current address outside of angle brackets.
+/// The text of the current address outside angle brackets.
 #[derive(Default)]
 struct Words {
-    /// The phrase, or an address without brackets, quoting taken away.
+    /// The phrase, or an address without brackets, with quoting removed.
     text: Vec<u8>,
-    /// Where the last at sign outside of quotes stands in `text`.
+    /// Offset in `text` of the last unquoted at sign.
     at_sign: Option<usize>,
     comment: Option<Vec<u8>>,
     blank_before: bool,
@@ -54,7 +54,7 @@ impl Words {
     }
 }
 
-/// What stood in angle brackets.
+/// The contents of angle brackets.
 struct Angle {
     adl: Option<Vec<u8>>,
     mailbox: Vec<u8>,
@@ -72,7 +72,8 @@ struct ListReader<'a> {
 }
 
 impl ListReader<'_> {
-    /// Takes what begins with `byte`; `rest` begins with it, `after` stands behind it. Answers with what is left.
+    /// Consumes the token that begins with `byte` and returns the remaining input. `rest` starts at `byte`, and `after` just past
+    /// it.
     fn token<'b>(&mut self, byte: u8, rest: &'b [u8], after: &'b [u8]) -> &'b [u8] {
         match byte {
             b' ' | b'\t' | b'\r' | b'\n' => self.words.blank_before = true,
@@ -95,7 +96,7 @@ impl ListReader<'_> {
                 return after.get(len..).unwrap_or_default();
             }
             b',' => self.end_address(),
-            // Before an at sign a colon begins a group; behind one it is damage.
+            // A colon before an at sign begins a group. After an at sign it is malformed input.
             b':' if !self.in_group && self.angle.is_none() && self.words.at_sign.is_none() => self.begin_group(),
             b';' => {
                 self.end_address();
@@ -128,7 +129,7 @@ impl ListReader<'_> {
         } else {
             words.text
         };
-        // A group takes two rows: its end is paid for with its beginning.
+        // A group takes two rows, so the end row is charged together with the start row.
         if !self.budget.pay_above(self.reserve, ROW_VALUES, 0) || !self.row(None, None, Some(name), None) {
             self.full = true;
             return;
@@ -194,7 +195,7 @@ impl ListReader<'_> {
     }
 }
 
-/// Reads what stands behind `<`, up to and with `>`; answers with its length too.
+/// Parses the input after `<`, through the closing `>`. Also returns the consumed length.
 fn angle_address(bytes: &[u8]) -> (Angle, usize) {
     let mut text = Vec::new();
     let mut at_sign = None;

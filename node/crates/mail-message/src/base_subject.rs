@@ -1,4 +1,4 @@
-//! Base subject (RFC 5256 2.1): what is left of a subject when marks of replies and forwards are taken away.
+//! Base subject (RFC 5256 2.1): the subject with reply and forward markers removed.
 
 use crate::encoded_word::decode_text;
 use crate::limits::BASE_SUBJECT_BYTES_MAX;
@@ -8,25 +8,25 @@ pub(crate) fn base_subject(value: &[u8]) -> String {
     without_marks(value).0
 }
 
-/// Whether a raw Subject value has the mark of a reply or a forward (RFC 5256 3).
+/// Whether a raw Subject value has a reply or forward marker (RFC 5256 3).
 #[must_use]
 pub fn is_reply_or_forward(value: &[u8]) -> bool {
     without_marks(value).1
 }
 
-/// The base subject, and whether there was such a mark.
+/// The base subject, and whether a marker was removed.
 fn without_marks(value: &[u8]) -> (String, bool) {
     let mut is_marked = false;
     let text = decode_text(value);
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    // Marks are looked for in so much only, since a row of blobs is gone through once for each of them.
+    // Bound the text searched for markers, because a run of blobs is rescanned once per blob.
     let mut rest = cut(&text, 4 * BASE_SUBJECT_BYTES_MAX).trim_end();
     loop {
         // Step 2: trailers.
         while let Some(before) = strip_end(rest, "(fwd)") {
             (rest, is_marked) = (before, true);
         }
-        // Steps 3 to 5: leaders, then a blob that leaves something behind.
+        // Steps 3 to 5: leaders, then a blob unless removing it would leave nothing.
         loop {
             if let Some(after) = strip_leader(rest) {
                 (rest, is_marked) = (after, true);
@@ -48,7 +48,7 @@ fn without_marks(value: &[u8]) -> (String, bool) {
     (cut(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), is_marked)
 }
 
-/// `text` cut to `bytes_max` between characters.
+/// Truncates `text` to `bytes_max` at a character boundary.
 fn cut(text: &str, bytes_max: usize) -> &str {
     let mut end = text.len().min(bytes_max);
     while !text.is_char_boundary(end) {
@@ -81,7 +81,7 @@ fn strip_leader(text: &str) -> Option<&str> {
     rest.strip_prefix(':').map(str::trim_start)
 }
 
-/// `subj-blob`: brackets without brackets inside, and blanks behind them.
+/// `subj-blob`: brackets without nested brackets, and the whitespace after them.
 fn strip_blob(text: &str) -> Option<&str> {
     let inside = text.strip_prefix('[')?;
     let end = inside.find(['[', ']'])?;

@@ -1,4 +1,4 @@
-//! The body of a text part as people read it, piece by piece: transfer encoding, charset and markup are decoded, in this order.
+//! Streams the readable text of a text part by decoding transfer encoding, charset and markup, in that order.
 
 use crate::charset::CharsetReader;
 use crate::flowed_text::FlowedText;
@@ -7,7 +7,7 @@ use crate::params::param_value;
 use crate::part::MimeFields;
 use crate::transfer::{TransferEncoding, TransferReader};
 
-/// How a text is written.
+/// The markup of a text part.
 pub(crate) enum Markup {
     Plain,
     Flowed(FlowedText),
@@ -36,7 +36,7 @@ impl Markup {
     }
 }
 
-/// See the head of this file.
+/// A streaming decoder from the raw body of a text part to plain text.
 pub(crate) struct BodyText {
     transfer: TransferReader,
     charset: CharsetReader,
@@ -56,7 +56,7 @@ impl BodyText {
         }
     }
 
-    /// Appends to `out` the text that `bytes` complete.
+    /// Decodes `bytes` and appends the completed text to `out`.
     pub(crate) fn push(&mut self, bytes: &[u8], out: &mut String) {
         self.transfer.push(bytes, &mut self.decoded);
         self.charset.push(&self.decoded, &mut self.source);
@@ -65,7 +65,7 @@ impl BodyText {
         self.source.clear();
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining text.
     pub(crate) fn finish(mut self, out: &mut String) {
         self.transfer.finish(&mut self.decoded);
         self.charset.push(&self.decoded, &mut self.source);

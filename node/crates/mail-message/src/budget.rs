@@ -1,10 +1,10 @@
-//! What a structure may still keep. Every retained value is paid for here, so that no header decides how much memory
-//! a message takes; a value that cannot be paid for is left out.
+//! The memory budget of a parsed structure. Every retained value is charged to it, so headers cannot determine how much memory a
+//! message takes. A value that exceeds the budget is omitted.
 
 use crate::limits::VALUE_OVERHEAD;
 use crate::part::RawText;
 
-/// Bytes left to keep, and bytes kept.
+/// The remaining and the spent bytes.
 #[derive(Debug)]
 pub(crate) struct Budget {
     left: usize,
@@ -20,18 +20,18 @@ impl Budget {
         self.spent
     }
 
-    /// Pays for `values` values of together `bytes` bytes; false, and nothing paid, where that is too much.
+    /// Charges `values` values with `bytes` bytes in total. Returns false and charges nothing if that exceeds the budget.
     pub(crate) fn pay(&mut self, values: usize, bytes: usize) -> bool {
         self.pay_above(0, values, bytes)
     }
 
-    /// The same, where `free` bytes are paid for already.
+    /// Like [`Budget::pay`], but the first `free` bytes are already paid for.
     pub(crate) fn pay_beyond(&mut self, free: usize, values: usize, bytes: usize) -> bool {
         let rest = (bytes + values * VALUE_OVERHEAD).saturating_sub(free);
         self.pay(0, rest)
     }
 
-    /// The same as [`Budget::pay`], where `reserve` bytes have to be left for others.
+    /// Like [`Budget::pay`], but leaves at least `reserve` bytes.
     pub(crate) fn pay_above(&mut self, reserve: usize, values: usize, bytes: usize) -> bool {
         let cost = bytes.saturating_add(values.saturating_mul(VALUE_OVERHEAD));
         if cost.saturating_add(reserve) > self.left {
@@ -42,7 +42,7 @@ impl Budget {
         true
     }
 
-    /// Keeps `bytes` if it can be paid for.
+    /// Copies `bytes` if the budget allows.
     pub(crate) fn keep(&mut self, bytes: &[u8]) -> Option<RawText> {
         self.pay(1, bytes.len()).then(|| RawText::from(bytes))
     }

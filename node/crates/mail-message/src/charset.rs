@@ -1,7 +1,7 @@
-//! Charsets to UTF-8, whole and piece by piece.
+//! Decodes charsets to UTF-8, in one call or streaming.
 //!
-//! What has no label, or one that nobody knows, is UTF-8 where it is valid, and else windows-1252: nothing is refused,
-//! and no two ways to cut the input give two results as long as lines stay within `CHARSET_LINE_BYTES_MAX`.
+//! Text with a missing or unknown label is decoded as UTF-8 if valid, otherwise as windows-1252, so decoding never fails. The
+//! result does not depend on how the input is chunked, as long as lines stay within `CHARSET_LINE_BYTES_MAX`.
 
 use encoding_rs::{Decoder, Encoding, REPLACEMENT, UTF_8, WINDOWS_1252};
 use mail_parser::decoders::charsets::DecoderFnc;
@@ -27,34 +27,34 @@ fn guess(bytes: &[u8]) -> String {
 }
 
 enum Coding {
-    /// Read piece by piece.
+    /// Decoded incrementally.
     Known(&'static Encoding),
-    /// Read by whole lines.
+    /// Decoded one whole line at a time.
     Lines(DecoderFnc),
-    /// See the head of this file.
+    /// UTF-8 if valid, otherwise windows-1252.
     Guess,
 }
 
 impl Coding {
     fn of(label: &[u8]) -> Self {
         let label = label.trim_ascii();
-        // RFC 2231 5 allows a language behind the charset of an encoded word.
+        // RFC 2231 5 allows a language after the charset of an encoded word.
         let label = label.split(|byte| *byte == b'*').next().unwrap_or_default();
-        // ASCII labels say little: many senders put them before UTF-8.
+        // ASCII labels are unreliable: many senders put them on UTF-8 text.
         if label.is_empty() || label.eq_ignore_ascii_case(b"us-ascii") || label.eq_ignore_ascii_case(b"ascii") {
             return Self::Guess;
         }
         if label.eq_ignore_ascii_case(b"utf8") || label.eq_ignore_ascii_case(b"utf-8") {
             return Self::Known(UTF_8);
         }
-        // Microsoft's reports have it so.
+        // Microsoft's reports use this label.
         let label = if label.eq_ignore_ascii_case(b"unicode-1-1-utf-7") {
             b"utf-7"
         } else {
             label
         };
         match Encoding::for_label(label) {
-            // It would lose every byte, and much of such text is ASCII.
+            // This decoder would discard every byte, although much of such text is ASCII.
             Some(encoding) if encoding == REPLACEMENT => Self::Guess,
             Some(encoding) => Self::Known(encoding),
             None => charset_decoder(label).map_or(Self::Guess, Self::Lines),
@@ -62,7 +62,7 @@ impl Coding {
     }
 }
 
-/// Decodes text that streams by. Holds one line at most, and that only where its charset asks for it.
+/// A streaming charset decoder. Buffers at most one line, and only for charsets that need it.
 pub struct CharsetReader {
     coding: Streaming,
     line: Vec<u8>,
@@ -88,7 +88,7 @@ impl CharsetReader {
         }
     }
 
-    /// Appends to `out` what `bytes` complete.
+    /// Decodes `bytes` and appends the completed text to `out`.
     pub fn push(&mut self, bytes: &[u8], out: &mut String) {
         match &mut self.coding {
             Streaming::Known(decoder) => decode_piece(decoder, bytes, false, out),
@@ -111,7 +111,7 @@ impl CharsetReader {
         }
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining text.
     pub fn finish(mut self, out: &mut String) {
         match &mut self.coding {
             Streaming::Known(decoder) => decode_piece(decoder, b"", true, out),
@@ -120,7 +120,7 @@ impl CharsetReader {
     }
 }
 
-/// The length of `line`, without its last character if that is UTF-8 and not whole. HTML often comes as one long line.
+/// The length of `line` without a trailing incomplete UTF-8 character. HTML often comes as one long line.
 fn before_cut_character(line: &[u8]) -> usize {
     if line.ends_with(b"\n") {
         return line.len();
@@ -134,7 +134,7 @@ fn before_cut_character(line: &[u8]) -> usize {
 fn decode_piece(decoder: &mut Decoder, bytes: &[u8], last: bool, out: &mut String) {
     let room = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len());
     out.reserve(room);
-    // With that room all of the input is read.
+    // With that capacity the decoder consumes all of the input.
     let _ = decoder.decode_to_string(bytes, out, last);
 }
 

@@ -2,7 +2,7 @@
 
 use unicode_normalization::char::decompose_compatible;
 
-/// `text` in a form whose bytes compare as the collation says. Upper case stands for title case, from which it differs in a few
+/// Returns a key whose byte order is the collation order of `text`. Upper case approximates title case. They differ only in a few
 /// digraphs and in Georgian.
 #[must_use]
 pub fn collation_key(text: &str) -> String {
@@ -12,7 +12,7 @@ pub fn collation_key(text: &str) -> String {
     let mut key = String::with_capacity(text.len());
     for letter in text.chars() {
         let mut upper = letter.to_uppercase();
-        // The simple mapping leaves a letter alone that would become several.
+        // The simple case mapping leaves a letter unchanged if it would expand to several.
         let upper = if upper.len() == 1 { upper.next() } else { None };
         decompose_compatible(upper.unwrap_or(letter), |part| key.push(part));
     }

@@ -1,8 +1,8 @@
-//! The Date field (RFC 5322 3.3, 4.3), read leniently: order and separators as RFC 5322 has them, or as asctime and
-//! old programs do; day names, comments and commas are passed by; years of two digits, zones by name.
+//! Lenient parser for the Date field (RFC 5322 3.3, 4.3). Accepts the order and separators of RFC 5322, asctime and old software,
+//! two-digit years, and named zones. Skips day names, comments and commas.
 //!
-//! Scripts also write ISO 8601, or the date of their country. Of numbers alone the day comes before the month, unless the year
-//! comes first or there is no such month.
+//! Scripts also write ISO 8601 or localized dates. In an all-numeric date the day precedes the month, unless the year comes first
+//! or the month would be invalid.
 
 use minicbor::{Decode, Encode};
 use unicode_normalization::char::is_combining_mark;
@@ -11,8 +11,8 @@ use crate::encoded_word::decode_text;
 use crate::params::comment_len;
 use crate::text_match::fold;
 
-/// How the names of the months begin, without accents: in English, German, Dutch, the Scandinavian languages, French, Spanish,
-/// Portuguese and Italian.
+/// Prefixes of month names, without accents, in English, German, Dutch, the Scandinavian languages, French, Spanish, Portuguese
+/// and Italian.
 const MONTHS: [&[&str]; 12] = [
     &["jan", "ene", "gen"],
     &["feb", "fev"],
@@ -29,7 +29,7 @@ const MONTHS: [&[&str]; 12] = [
 ];
 const DAY_SECONDS: i64 = 86_400;
 
-/// When a message says that it was sent.
+/// The time in a message's Date field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SentDate {
     /// Seconds since 1970, UTC.
@@ -41,7 +41,7 @@ pub struct SentDate {
 }
 
 impl SentDate {
-    /// Reads the value of a Date field; `None` where it names no day that exists.
+    /// Parses the value of a Date field. Returns `None` if it has no valid date.
     #[must_use]
     pub fn parse(value: &[u8]) -> Option<Self> {
         let mut draft = Draft::default();
@@ -116,7 +116,7 @@ pub fn day_number(year: u16, month: u8, day: u8) -> Option<i64> {
     if day == 0 || day > days {
         return None;
     }
-    // Years begin in March here, so that the odd day stands at their end.
+    // Years begin in March here, so that the leap day is the last of its year.
     let (year, month, day) = (i64::from(year), i64::from(month), i64::from(day));
     let shifted_year = if month <= 2 { year - 1 } else { year };
     let era = shifted_year.div_euclid(400);
@@ -141,7 +141,7 @@ impl Draft {
         let (number, digits, rest) = take_number(bytes)?;
         let is_time = match rest {
             [b':', ..] => true,
-            // Before that, dots stand between day, month and year.
+            // Until day and month are known, dots separate day, month and year.
             [b'.', b'0'..=b'9', ..] => self.day.is_some() && self.month.is_some(),
             _ => false,
         };
@@ -198,12 +198,12 @@ impl Draft {
             minutes = found;
             rest = after;
         }
-        // A zone that cannot be is no reason to know nothing of the date.
+        // An invalid zone does not invalidate the date.
         if hours > 23 || minutes > 59 {
             (hours, minutes) = (0, 0);
         }
         let total = i16::try_from(hours * 60 + minutes).unwrap_or(0);
-        // The first one counts, but a number says more than the name before it, as in `GMT+0100`.
+        // The first zone wins, but a numeric offset overrides a preceding name, as in `GMT+0100`.
         if self.zone_minutes.is_none_or(|zone| zone == 0) {
             self.zone_minutes = Some(if west { -total } else { total });
         }
@@ -240,7 +240,7 @@ impl Draft {
             b"PST" => -8,
             b"PM" => return self.afternoon(),
             b"AM" => return self.morning(),
-            // Military letters were used with either sign, so they say no more than UTC (RFC 5322 4.3).
+            // Military letters were used with either sign, so they are treated as UTC (RFC 5322 4.3).
             _ => 0,
         };
         self.zone_minutes.get_or_insert(hours * 60);
@@ -269,7 +269,7 @@ impl Draft {
     }
 }
 
-/// The number that `bytes` begin with, how many digits it has, and what stands behind it.
+/// Returns the leading number of `bytes`, its digit count, and the remaining input.
 fn take_number(bytes: &[u8]) -> Option<(u32, usize, &[u8])> {
     let len = bytes
         .iter()

@@ -1,6 +1,6 @@
-//! Unfolding (RFC 5322 2.2.3) and encoded words (RFC 2047), read leniently: words may stand anywhere, also within
-//! quotes; neighbours of one charset and encoding are joined before they are decoded, since many senders cut within a
-//! character.
+//! Unfolding (RFC 5322 2.2.3) and lenient decoding of encoded words (RFC 2047). Words may appear anywhere, even inside quotes.
+//! Adjacent words with the same charset and encoding are joined before decoding, because many senders split a character across
+//! words.
 
 use crate::charset::decode_charset;
 use crate::limits::ENCODED_WORD_BYTES_MAX;
@@ -89,7 +89,7 @@ impl Word<'_> {
     }
 }
 
-/// What stands before the first encoded word of `bytes`, the word, and what stands behind it.
+/// Splits `bytes` at the first encoded word into the preceding bytes, the word, and the following bytes.
 fn next_word(bytes: &[u8]) -> Option<(&[u8], Word<'_>, &[u8])> {
     let mut from = 0;
     loop {
@@ -101,7 +101,7 @@ fn next_word(bytes: &[u8]) -> Option<(&[u8], Word<'_>, &[u8])> {
     }
 }
 
-/// A word whose opening `=?` was read, and its length up to and with `?=`.
+/// Parses a word after its opening `=?`. Also returns its length through the closing `?=`.
 fn word_at(bytes: &[u8]) -> Option<(Word<'_>, usize)> {
     let charset_end = memchr::memchr(b'?', bytes)?;
     let (charset, rest) = bytes.split_at_checked(charset_end)?;
@@ -116,7 +116,7 @@ fn word_at(bytes: &[u8]) -> Option<(Word<'_>, usize)> {
     if charset.is_empty() || !charset.iter().all(legal) {
         return None;
     }
-    // A text may begin with `=`, as in `=?x?q?=41?=`: its end is the first `?=` from there on.
+    // The text may begin with `=`, as in `=?x?q?=41?=`, so search for `?=` only from the start of the text.
     let text_end = find(text.get(..ENCODED_WORD_BYTES_MAX).unwrap_or(text), b"?=")?;
     let text = text.get(..text_end)?;
     Some((

@@ -1,8 +1,8 @@
-//! Header lines, piece by piece, into fields. Shared by everything that reads headers as they stream by.
+//! Assembles header lines into fields, chunk by chunk. Shared by all streaming header readers.
 //!
-//! Invariants: holds one field at most, its name and value within `limits`; a piece never reaches over a line end.
-//! A line that is no field is passed by, and so are lines that continue it. Line ends are left out of a value, which
-//! is what unfolding means (RFC 5322 2.2.3).
+//! Invariants: at most one field is buffered, with name and value within `limits`. A piece never spans a line ending. A line that
+//! is not a field is skipped, along with its continuation lines. Values are unfolded by omitting their line endings (RFC 5322
+//! 2.2.3).
 
 use crate::limits::{FIELD_BYTES_MAX, FIELD_NAME_BYTES_MAX};
 
@@ -14,14 +14,14 @@ enum At {
     Value,
 }
 
-/// A field that has ended: its name as written, and its unfolded value, cut at the bound.
+/// A complete field: its name as written, and its unfolded value, truncated to the limit.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct ScannedField {
     pub(crate) name: Vec<u8>,
     pub(crate) value: Vec<u8>,
 }
 
-/// See the head of this file.
+/// An incremental scanner of header fields.
 #[derive(Debug, Default)]
 pub(crate) struct FieldScan {
     at: At,
@@ -32,7 +32,8 @@ pub(crate) struct FieldScan {
 }
 
 impl FieldScan {
-    /// The next bytes of the current line. Where they begin a line that starts a new field, the one before has ended.
+    /// Consumes the next bytes of the current line. If they start a new field, returns the previous one, provided that it is
+    /// wanted.
     pub(crate) fn piece(&mut self, piece: &[u8], wants: impl Fn(&[u8]) -> bool) -> Option<ScannedField> {
         let first = piece.first()?;
         let mut ended = None;
@@ -66,20 +67,20 @@ impl FieldScan {
         ended
     }
 
-    /// The line has ended; `had_cr` if the last byte fed was the CR of its line end.
+    /// Ends the current line. `had_cr` is true if the last byte fed was the CR of the line ending.
     pub(crate) fn line_end(&mut self, had_cr: bool) {
         if had_cr && self.at == At::Value && self.value.len() < FIELD_BYTES_MAX && self.value.last() == Some(&b'\r') {
             self.value.pop();
         }
         if self.at == At::Name {
-            // No colon: what continues this line belongs to no field.
+            // No colon: continuations of this line belong to no field.
             self.name.clear();
             self.wanted = false;
         }
         self.at = At::LineStart;
     }
 
-    /// The header has ended, and with it the last field.
+    /// Ends the header and returns its last field, if wanted.
     pub(crate) fn end(&mut self) -> Option<ScannedField> {
         let wanted = std::mem::take(&mut self.wanted);
         self.at = At::LineStart;

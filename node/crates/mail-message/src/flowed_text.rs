@@ -1,21 +1,21 @@
-//! Joins the lines of a paragraph in `format=flowed` (RFC 3676 4.1) while the text streams by.
+//! Joins the lines of `format=flowed` paragraphs (RFC 3676 4.1) as a stream.
 //!
-//! Invariant: it holds one blank at most.
+//! Invariant: at most one space is buffered.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum At {
     Text,
-    /// Behind a blank that is held: before a line end it says that the paragraph goes on.
+    /// After a buffered space. If a line ending follows, the paragraph continues.
     Blank,
-    /// At the start of a line that goes on with a paragraph, or in its quote marks.
+    /// At the start of a line that continues a paragraph, or in its quote marks.
     Continuation,
 }
 
-/// See the head of this file.
+/// A streaming decoder of `format=flowed` text.
 #[derive(Debug)]
 pub(crate) struct FlowedText {
     at: At,
-    /// `DelSp=yes`: the blank at the end of a line is no part of the text.
+    /// `DelSp=yes`: the trailing space of a line is not part of the text.
     deletes_blank: bool,
 }
 
@@ -27,7 +27,7 @@ impl FlowedText {
         }
     }
 
-    /// Appends to `out` the text that `lines` complete.
+    /// Decodes `lines` and appends the completed text to `out`.
     pub(crate) fn push(&mut self, lines: &str, out: &mut String) {
         for letter in lines.chars().filter(|letter| *letter != '\r') {
             if self.at == At::Blank && !(letter == '\n' && self.deletes_blank) {
@@ -46,7 +46,7 @@ impl FlowedText {
         }
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining text.
     pub(crate) fn finish(&self, out: &mut String) {
         if self.at == At::Blank {
             out.push(' ');

@@ -1,7 +1,7 @@
-//! What the header of one part has said so far, and what the part becomes by it.
+//! Accumulates the header fields of one part and derives the part's kind from them.
 //!
-//! Invariants: the first of two fields of a name counts, except that address lists are joined; every kept value was
-//! paid for.
+//! Invariants: if a field is repeated, the first one wins, except that address lists are concatenated. Every retained value is
+//! charged to a budget.
 
 use crate::address_list::address_list;
 use crate::base_subject::base_subject;
@@ -38,14 +38,14 @@ const ENVELOPE_NAMES: [&str; 11] = [
     "references",
 ];
 
-/// What the two kinds of values may still take.
+/// The remaining budgets for MIME fields and for envelopes.
 #[derive(Debug)]
 pub(crate) struct Budgets {
     pub(crate) mime: Budget,
     pub(crate) envelopes: Budget,
 }
 
-/// What only the header of the message itself gives.
+/// Data that comes only from the top-level header.
 #[derive(Debug, Default)]
 pub(crate) struct MessageFacts {
     pub(crate) thread: ThreadKeys,
@@ -53,7 +53,7 @@ pub(crate) struct MessageFacts {
     pub(crate) base_subject: String,
 }
 
-/// See the head of this file.
+/// The fields collected so far from the header of one part.
 #[derive(Debug, Default)]
 pub(crate) struct HeaderDraft {
     mime: MimeFields,
@@ -61,22 +61,22 @@ pub(crate) struct HeaderDraft {
     content_type: Option<ContentType>,
     /// Present if the header is that of a message.
     envelope: Option<Box<Envelope>>,
-    /// Present if it is that of the message itself.
+    /// Present if this is the top-level header.
     facts: Option<Box<MessageFacts>>,
 }
 
-/// A header that has ended.
+/// The result of parsing a complete header.
 pub(crate) struct Settled {
     pub(crate) kind: PartKind,
     pub(crate) mime: MimeFields,
     pub(crate) envelope: Option<Box<Envelope>>,
     pub(crate) facts: Option<Box<MessageFacts>>,
-    /// Of a multipart.
+    /// The boundary, if the part is a multipart.
     pub(crate) boundary: Option<Vec<u8>>,
 }
 
 impl HeaderDraft {
-    /// The header of a message, or of another part.
+    /// Starts a header. `is_root` marks the header of any message, and `is_first` the top-level header.
     pub(crate) fn new(is_root: bool, is_first: bool) -> Self {
         Self {
             envelope: is_root.then(Box::default),
@@ -85,7 +85,7 @@ impl HeaderDraft {
         }
     }
 
-    /// Whether a field of that name says anything here.
+    /// Whether a field of this name is relevant in this header.
     pub(crate) fn wants(&self, name: &[u8]) -> bool {
         let is_in = |names: &[&str]| names.iter().any(|known| name.eq_ignore_ascii_case(known.as_bytes()));
         is_in(&MIME_NAMES) || (self.envelope.is_some() && is_in(&ENVELOPE_NAMES))
@@ -125,8 +125,8 @@ impl HeaderDraft {
         }
     }
 
-    /// What the part becomes. In a digest a part without Content-Type is a message (RFC 2046 5.1.5). Where there is no
-    /// `room` for parts inside, or a multipart names no boundary that can be read, it is text.
+    /// Determines the kind of the part. In a digest, a part without Content-Type is a message (RFC 2046 5.1.5). A container is
+    /// treated as text if the limits allow no more parts (`room` is false), and so is a multipart without a usable boundary.
     pub(crate) fn settle(self, in_digest: bool, room: bool, opens_global: bool) -> Settled {
         let Self {
             mut mime,
@@ -186,7 +186,7 @@ fn kind_of(mime: &MimeFields) -> PartKind {
     }
 }
 
-/// The type that RFC 2045 5.2 gives to what has none.
+/// Sets the default type of RFC 2045 5.2.
 pub(crate) fn become_text(mime: &mut MimeFields) {
     mime.media_type = RawText::from(&b"text"[..]);
     mime.subtype = RawText::from(&b"plain"[..]);
@@ -195,7 +195,7 @@ pub(crate) fn become_text(mime: &mut MimeFields) {
 }
 
 impl MessageFacts {
-    /// `envelope` shows which fields were there before.
+    /// `envelope` shows which fields have already been seen.
     fn take(&mut self, name: &[u8], value: &[u8], envelope: &Envelope) {
         match name {
             b"date" if envelope.date.is_none() => self.sent = SentDate::parse(value),
@@ -209,7 +209,7 @@ impl MessageFacts {
 }
 
 fn take_envelope(envelope: &mut Envelope, name: &[u8], value: &[u8], budget: &mut Budget) {
-    // Of whom a message is, counts for more than to whom else it went, and may come later.
+    // Senders matter more than further recipients and may appear later, so reserve budget for them.
     let [for_senders, for_others] = [2, 1].map(|shares| shares * ENVELOPE_RESERVE_BYTES);
     match name {
         b"date" => keep_first(&mut envelope.date, value, budget),

@@ -1,27 +1,27 @@
-//! HEADER.FIELDS and HEADER.FIELDS.NOT (RFC 3501 6.4.5) over a header that streams by.
+//! A streaming filter for HEADER.FIELDS and HEADER.FIELDS.NOT (RFC 3501 6.4.5).
 //!
-//! Invariants: bytes go through as they stand, folding and line ends included; the empty line always does; nothing is
-//! held but a name that is not yet whole. A line that is no field belongs to no name: NOT keeps it, but
-//! [`HeaderFilter::removing`] drops it if it continues the address list of a removed field.
+//! Invariants: bytes pass through unchanged, including folding and line endings. The empty line always passes. Only an incomplete
+//! field name is buffered. A line that is not a field matches no name: NOT keeps it, but [`HeaderFilter::removing`] drops it if
+//! it continues the address list of a removed field.
 //!
-//! The answer is a literal whose length comes first: run one filter to count, and a second one to send.
+//! The response is a literal, whose length comes first. Run one filter to count the bytes and a second one to send them.
 
 use crate::limits::FIELD_NAME_BYTES_MAX;
 
-/// See the head of this file.
+/// Selects or removes header fields by name, as a stream.
 #[derive(Debug)]
 pub struct HeaderFilter {
     names: Vec<Vec<u8>>,
     negated: bool,
-    /// A line that is no field goes with the field before it, if it continues an address list.
+    /// Treat a non-field line as part of the preceding field if it continues an address list.
     joins_stray_lines: bool,
     /// The last byte that is not white space: so far, and before the current line.
     last_byte: u8,
     last_byte_before_line: u8,
     at: At,
-    /// Start of the current line while its name is not whole.
+    /// The start of the current line, buffered until its name is complete.
     start: Vec<u8>,
-    /// The current field goes through.
+    /// Whether the current field passes the filter.
     passing: bool,
 }
 
@@ -34,7 +34,7 @@ enum At {
 }
 
 impl HeaderFilter {
-    /// Lets fields called one of `names` through, in any case; with `negated`, the others.
+    /// Passes the fields named in `names`, ignoring case. With `negated`, passes all other fields instead.
     #[must_use]
     pub fn new<N: AsRef<[u8]>>(names: &[N], negated: bool) -> Self {
         let names = names.iter().map(|name| name.as_ref().to_vec()).collect();
@@ -50,7 +50,7 @@ impl HeaderFilter {
         }
     }
 
-    /// Removes the fields called one of `names`, also where an address list is folded without a blank.
+    /// Removes the fields named in `names`, including address lists that are folded without leading whitespace.
     #[must_use]
     pub fn removing<N: AsRef<[u8]>>(names: &[N]) -> Self {
         Self {
@@ -60,12 +60,12 @@ impl HeaderFilter {
         }
     }
 
-    /// Takes the next bytes of the header range, and gives what goes through to `sink`.
+    /// Consumes the next bytes of the header range and writes those that pass to `sink`.
     pub fn push(&mut self, chunk: &[u8], sink: &mut impl FnMut(&[u8])) {
         self.push_message(chunk, sink);
     }
 
-    /// The same for the next bytes of a whole message. Returns those of them that follow the empty line.
+    /// Filters the next bytes of a whole message. Returns the bytes after the header's empty line.
     pub fn push_message<'a>(&mut self, chunk: &'a [u8], sink: &mut impl FnMut(&[u8])) -> &'a [u8] {
         let mut rest = chunk;
         while !rest.is_empty() && self.at != At::Over {

@@ -1,6 +1,6 @@
-//! Chosen fields out of a header that streams by: SEARCH HEADER, FROM, SUBJECT and so on, and the delivery log.
+//! Extracts selected fields from a streamed header, for SEARCH HEADER, FROM, SUBJECT and so on, and for the delivery log.
 //!
-//! Invariants: stops at the empty line; holds what was asked for and no more than its bound.
+//! Invariants: reading stops at the empty line. Only the requested fields are kept, up to a size limit.
 
 use crate::encoded_word::decode_text;
 use crate::field_scan::{FieldScan, ScannedField};
@@ -29,7 +29,7 @@ impl From<ScannedField> for Field {
     }
 }
 
-/// Lines of a header that streams by; answers when it is over.
+/// Splits a streamed header into lines and detects its end.
 #[derive(Debug, Default)]
 pub(crate) struct HeaderLines {
     pub(crate) scan: FieldScan,
@@ -39,8 +39,8 @@ pub(crate) struct HeaderLines {
 }
 
 impl HeaderLines {
-    /// Takes `chunk` up to the empty line, and hands each wanted field that has ended to `each`. Answers how much of
-    /// it belonged to the header.
+    /// Consumes `chunk` up to the empty line and passes each complete, wanted field to `each`. Returns how many bytes belonged to
+    /// the header.
     pub(crate) fn push(
         &mut self,
         chunk: &[u8],
@@ -74,7 +74,7 @@ impl HeaderLines {
     }
 }
 
-/// See the head of this file.
+/// Collects the header fields with the given names from a streamed message.
 #[derive(Debug)]
 pub struct FieldReader<'a> {
     names: &'a [&'a str],
@@ -84,8 +84,8 @@ pub struct FieldReader<'a> {
 }
 
 impl<'a> FieldReader<'a> {
-    /// A reader of the fields called `names`, in any case, that keeps at most `bytes_max` bytes of them; those beyond
-    /// are left out.
+    /// Creates a reader for the fields in `names`, ignoring case. It keeps at most `bytes_max` bytes and omits fields that do not
+    /// fit.
     #[must_use]
     pub fn new(names: &'a [&'a str], bytes_max: usize) -> Self {
         Self {
@@ -96,7 +96,7 @@ impl<'a> FieldReader<'a> {
         }
     }
 
-    /// Takes the next bytes of the message; answers whether the header is over.
+    /// Consumes the next bytes of the message. Returns whether the header has ended.
     pub fn push(&mut self, chunk: &[u8]) -> bool {
         let Self {
             names,

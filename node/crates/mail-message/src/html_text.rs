@@ -1,16 +1,17 @@
-//! The text that a reader sees of HTML that streams by: no tags, comments, styles or scripts, and entities as their characters.
+//! Extracts the visible text from streamed HTML. Drops tags, comments, styles and scripts, and decodes entities.
 //!
-//! Invariants: it holds one name of a tag or entity, of at most [`HTML_NAME_BYTES_MAX`]. A tag that breaks the line becomes a
-//! blank; any other tag joins the text on its two sides. Styles are not evaluated: text that they hide counts as text.
+//! Invariants: only one tag or entity name is buffered, of at most [`HTML_NAME_BYTES_MAX`]. A line-breaking tag becomes a space.
+//! Any other tag joins the text on both sides. Styles are not evaluated, so text that they hide is included.
 //!
-//! The tokenizers of browsers hold whole attributes and comments, and an inline image is an attribute of megabytes.
+//! Browser tokenizers are unsuitable: they buffer whole attributes and comments, and an inline image is an attribute of several
+//! megabytes.
 
 use encoding_rs::WINDOWS_1252;
 use mail_parser::decoders::html::add_html_token;
 
 use crate::limits::HTML_NAME_BYTES_MAX;
 
-/// Elements whose content nobody sees, by their end tags.
+/// End tags of the elements whose content is not displayed.
 const UNSEEN: [&str; 4] = ["</script", "</style", "</template", "</title"];
 
 /// Elements that separate words, in alphabetical order.
@@ -26,28 +27,28 @@ enum At {
     #[default]
     Text,
     Entity,
-    /// Behind `<`.
+    /// After `<`.
     TagName,
-    /// Behind the name of a tag; `last` is the last character that was no blank.
+    /// After the tag name. `last` is the last non-whitespace character.
     Attributes {
         last: char,
     },
     Value {
         quote: char,
     },
-    /// In a value without quotes, where `=` and quotes are letters like any other.
+    /// In an unquoted value, where `=` and quotes are ordinary characters.
     BareValue,
     Comment {
         dashes: u8,
     },
-    /// In an element of [`UNSEEN`], behind `matched` bytes of its `end`.
+    /// In an element of [`UNSEEN`], after `matched` bytes of its `end` tag.
     Unseen {
         end: &'static str,
         matched: usize,
     },
 }
 
-/// See the head of this file.
+/// A streaming converter from HTML to plain text.
 #[derive(Debug, Default)]
 pub(crate) struct HtmlText {
     at: At,
@@ -56,7 +57,7 @@ pub(crate) struct HtmlText {
 }
 
 impl HtmlText {
-    /// Appends to `out` the text that `html` completes.
+    /// Converts `html` and appends the completed text to `out`.
     pub(crate) fn push(&mut self, html: &str, out: &mut String) {
         for letter in html.chars() {
             self.at = match self.at {
@@ -80,7 +81,7 @@ impl HtmlText {
         }
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining text.
     pub(crate) fn finish(&mut self, out: &mut String) {
         if matches!(self.at, At::Entity) {
             self.end_entity(false, out);
@@ -115,9 +116,9 @@ impl HtmlText {
         }
     }
 
-    /// Appends the character of the entity, or else its letters. Returns whether it has a character.
+    /// Appends the decoded entity, or its source text if it is unknown. Returns whether it was decoded.
     fn end_entity(&self, has_semicolon: bool, out: &mut String) -> bool {
-        // Only numbers and the names of Latin-1 may lack the semicolon: `&lang=en` in an address stays.
+        // Only numeric and Latin-1 entities may omit the semicolon, so `&lang=en` in a URL is preserved.
         let counts = |letter: &char| has_semicolon || self.name.starts_with("&#") || *letter <= '\u{ff}';
         let letter = entity(&self.name).filter(counts);
         match letter {

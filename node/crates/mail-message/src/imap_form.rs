@@ -1,11 +1,11 @@
 //! ENVELOPE, BODY and BODYSTRUCTURE as IMAP shows them (RFC 3501 7.4.2, grammar in section 9).
 //!
-//! The forms are not part of the stored record: writing them from it takes about as long as copying them, while stored
-//! forms would make every row several times as large, and could contradict the fields they were made from.
+//! These forms are not stored. Generating them from the record takes about as long as copying them. Storing them would make every
+//! row several times larger, and they could become inconsistent with the fields that they were derived from.
 //!
-//! Invariants: a string is quoted where it may be, and a literal where it holds 8-bit bytes or line ends. NUL, which
-//! neither can carry (`CHAR8`), becomes a question mark. Recursion is bounded by the depth of a legal structure; one
-//! that is not legal ends early.
+//! Invariants: a string is quoted where allowed, and is a literal if it has 8-bit bytes or line endings. NUL, which neither form
+//! can carry (`CHAR8`), becomes a question mark. Recursion is bounded by the maximum depth of a valid structure. The output for
+//! an invalid structure is cut short.
 
 use crate::limits::{NEST_MAX, QUOTED_BYTES_MAX};
 use crate::params::Param;
@@ -44,7 +44,7 @@ pub fn append_envelope<T: AsRef<[u8]>>(envelope: &Envelope<T>, out: &mut Vec<u8>
     append_ntext(envelope.date.as_ref(), out);
     out.push(b' ');
     append_ntext(envelope.subject.as_ref(), out);
-    // RFC 3501: the server puts From for a missing Sender and Reply-To.
+    // RFC 3501: the server substitutes From for a missing Sender or Reply-To.
     let or_from = |list| {
         if <[EnvelopeAddress<T>]>::is_empty(list) {
             &envelope.from

@@ -1,10 +1,10 @@
-//! Reading and writing mail: the structure of a message (RFC 5322, RFC 2045 to 2047, RFC 2231), its stored record, what
-//! IMAP shows of it (RFC 3501 7.4.2, 6.4.5), and text search over it; the fields and notices that a delivery writes.
+//! Parses and writes mail. Covers the structure of a message (RFC 5322, RFC 2045 to 2047, RFC 2231), its stored record, its IMAP
+//! forms (RFC 3501 7.4.2, 6.4.5), and text search. Also writes the trace fields and DSNs of a delivery.
 //!
 //! Invariants
-//! - Every sequence of bytes is a message and has a structure; nothing here fails on, or panics at, a content.
-//! - A message streams through: no memory grows with it beyond the bounds of [`limits`].
-//! - How a message is cut into chunks never shows in a result.
+//! - Any byte sequence is a message with a structure. No content causes a parse failure or a panic.
+//! - Messages are streamed. Memory use stays within [`limits`], regardless of message size.
+//! - Results do not depend on how a message is split into chunks.
 //!
 //! It knows nothing of mailboxes, sessions, stores or the grammar of IMAP commands.
 

@@ -17,7 +17,7 @@ pub(crate) fn message_id(value: &[u8]) -> Option<RawText> {
     })
 }
 
-/// The ids in In-Reply-To: phrases, which old programs put there, are passed by.
+/// The ids in In-Reply-To. Skips the phrases that old clients put there.
 pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
     each_id(value, |id| {
@@ -28,7 +28,7 @@ pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
     ids.list
 }
 
-/// The ids in References: the first, which names the thread, and the last ones, which name the place in it.
+/// The ids in References: the first, which identifies the thread, and the last ones, which give the position in it.
 pub(crate) fn references(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
     each_id(value, |id| ids.push(id));
@@ -72,7 +72,7 @@ fn each_id(value: &[u8], mut each: impl FnMut(&[u8])) {
     }
 }
 
-/// What stands behind `<` without blanks, comments and needless quotes, and its length with `>`.
+/// Parses the id after `<`, removing whitespace, comments and quotes. Also returns the consumed length, including `>`.
 fn bracketed(bytes: &[u8]) -> (Vec<u8>, usize) {
     let mut id = Vec::new();
     let mut at = 0;

@@ -1,8 +1,8 @@
-//! Fields of the form `value; name=value; ...` (RFC 2045 5.1, RFC 2183), read leniently, and RFC 2231 over them.
+//! Lenient parser for fields of the form `value; name=value; ...` (RFC 2045 5.1, RFC 2183), and RFC 2231 decoding.
 //!
-//! Values are kept as written, without their quoting: IMAP4rev1 shows `name*0*=` as it stands. [`param_value`]
-//! puts pieces together, decodes charset and percent signs, and falls back to encoded words, which RFC 2047 forbids
-//! there and which are common.
+//! Values are kept as written, minus quoting, because IMAP4rev1 shows `name*0*=` undecoded. [`param_value`] joins continuations
+//! and decodes the charset and percent escapes. It falls back to encoded words, which are common in parameters although RFC 2047
+//! forbids them there.
 
 use minicbor::{Decode, Encode};
 
@@ -53,7 +53,7 @@ pub(crate) fn content_type(value: &[u8], budget: &mut Budget) -> Option<ContentT
     Some(ContentType {
         media_type,
         subtype,
-        // Some write it as `boundary*0=` and so on.
+        // Some senders write it as `boundary*0=` and so on.
         boundary: boundary.or_else(|| param_value(&params, "boundary").map(String::into_bytes)),
         params,
     })
@@ -93,7 +93,7 @@ pub(crate) fn languages(value: &[u8], budget: &mut Budget) -> Vec<RawText> {
     languages
 }
 
-/// Reads a structured value. Never goes backwards, so that every loop over it ends.
+/// A parser of a structured value. It only moves forward, so every loop over it terminates.
 struct Cursor<'a> {
     bytes: &'a [u8],
     at: usize,
@@ -118,13 +118,13 @@ impl<'a> Cursor<'a> {
         found
     }
 
-    /// Behind the next `byte`, or at the end.
+    /// Advances past the next `byte`, or to the end.
     fn skip_past(&mut self, byte: u8) {
         let rest = self.bytes.get(self.at..).unwrap_or_default();
         self.at = memchr::memchr(byte, rest).map_or(self.bytes.len(), |found| self.at + found + 1);
     }
 
-    /// Behind the next semicolon that stands in no comment and no quotes, or at the end.
+    /// Advances past the next semicolon outside comments and quotes, or to the end.
     fn skip_to_param(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
@@ -231,7 +231,7 @@ fn is_separator(byte: u8) -> bool {
     )
 }
 
-/// Length of the comment that `bytes` begin with, its end or the end of all included (RFC 5322 3.2.2).
+/// Length of the comment at the start of `bytes` (RFC 5322 3.2.2), through its closing parenthesis or the end of the input.
 pub(crate) fn comment_len(bytes: &[u8]) -> usize {
     let mut depth = 0_usize;
     let mut escaped = false;
@@ -250,7 +250,7 @@ pub(crate) fn comment_len(bytes: &[u8]) -> usize {
     bytes.len()
 }
 
-/// The inside of a quoted string whose opening quote was read, and how many bytes it took, closing quote included.
+/// Parses a quoted string after its opening quote. Returns the content and the consumed length, including the closing quote.
 pub(crate) fn unquote(bytes: &[u8]) -> (Vec<u8>, usize) {
     let mut value = Vec::new();
     let mut escaped = false;
@@ -284,7 +284,7 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
     let mut charset: &[u8] = b"";
     let mut bytes = Vec::new();
     for (expected, (nth, coded, value)) in pieces.into_iter().enumerate() {
-        // A gap ends the value: what follows belongs behind bytes that are missing.
+        // A gap in the numbering ends the value, since the bytes before the later pieces are missing.
         if usize::try_from(nth) != Ok(expected) {
             break;
         }
@@ -333,7 +333,7 @@ pub(crate) fn join_pieces(params: &mut Vec<Param>) {
     }
 }
 
-/// Number and coding of a piece of `base` in the form of RFC 2231; `None` for other names and for the plain one.
+/// The number of an RFC 2231 piece of `base`, and whether it is encoded. `None` for other names and for plain `base`.
 fn extended_name(written: &[u8], base: &str) -> Option<(u32, bool)> {
     let (head, tail) = written.split_at_checked(base.len())?;
     let tail = tail

@@ -1,13 +1,13 @@
-//! The structure of a message: its parts as a flat list, and what their headers say.
+//! The structure of a message: a flat list of its parts, with their parsed header fields.
 //!
-//! Invariants, kept by the reader and checked on every decode ([`Structure::check`])
-//! - Parts stand in the order of their headers (preorder); the first is the message itself and alone has no parent.
-//! - A multipart has at least one child; a message/rfc822 part has exactly one, the root of the message inside; others
+//! Invariants, maintained by the reader and checked on every decode ([`Structure::check`])
+//! - Parts are in the order of their headers (preorder). The first is the message itself, and is the only one without a parent.
+//! - A multipart has at least one child. A message/rfc822 part has exactly one, the root of the enclosed message. Other parts
 //!   have none. Depth and count stay within `limits`.
-//! - `header_start <= body_start <= body_end <= size`; a child lies within its parent's body, siblings do not overlap
-//!   and stand in order.
-//! - Offsets count from the first byte fed to the reader. What a delivery puts before the body (DESIGN M1) lengthens
-//!   the header of part 0 and moves everything else: methods that answer with ranges take its length as `prefix_len`.
+//! - `header_start <= body_start <= body_end <= size`. A child lies within its parent's body. Siblings are in order and do not
+//!   overlap.
+//! - Offsets count from the first byte fed to the reader. The prefix that a delivery adds (DESIGN M1) lengthens the header of
+//!   part 0 and shifts everything else. Methods that return ranges take its length as `prefix_len`.
 
 use std::fmt;
 use std::ops::{Deref, Range};
@@ -18,7 +18,7 @@ use crate::date::SentDate;
 use crate::limits::{ADDRESSES_KEPT, NEST_MAX, PARTS_MAX};
 use crate::params::{Param, join_pieces};
 
-/// Bytes of a header as they stand in the message: unfolded, but not decoded; of any charset.
+/// Raw header bytes: unfolded but not decoded, in any charset.
 #[derive(Clone, Default, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
 pub struct RawText(#[cbor(n(0), with = "minicbor::bytes")] pub Vec<u8>);
@@ -49,7 +49,7 @@ impl fmt::Debug for RawText {
     }
 }
 
-/// What a part is to IMAP (RFC 3501 `body`).
+/// The kind of a part, as IMAP distinguishes them (RFC 3501 `body`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum PartKind {
@@ -57,13 +57,13 @@ pub enum PartKind {
     #[default]
     #[n(0)]
     Text,
-    /// Anything without an inside.
+    /// Any other part without children.
     #[n(1)]
     Basic,
     /// message/rfc822: its body is a message of its own.
     #[n(2)]
     Message,
-    /// multipart/*: its body is a row of parts.
+    /// multipart/*: its body is a sequence of parts.
     #[n(3)]
     Multipart,
 }
@@ -71,7 +71,7 @@ pub enum PartKind {
 /// Content-Disposition (RFC 2183).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Disposition {
-    /// `inline`, `attachment` or what else was written.
+    /// `inline`, `attachment`, or any other value as written.
     #[n(0)]
     pub kind: RawText,
     /// Its parameters.
@@ -82,10 +82,10 @@ pub struct Disposition {
 /// The MIME fields of one part.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct MimeFields {
-    /// Type as written; `text` where the header has none that can be read.
+    /// Type as written. `text` if it is missing or malformed.
     #[n(0)]
     pub media_type: RawText,
-    /// Subtype as written; `plain` where the header has none that can be read.
+    /// Subtype as written. `plain` if it is missing or malformed.
     #[n(1)]
     pub subtype: RawText,
     /// Parameters of Content-Type.
@@ -126,7 +126,7 @@ impl MimeFields {
 /// no host, and ends with a row that has neither.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct EnvelopeAddress<T = RawText> {
-    /// Phrase without its quoting, or the comment that stands for it.
+    /// The unquoted phrase, or the comment used in its place.
     #[n(0)]
     pub name: Option<T>,
     /// Source route, as in `@a,@b`.
@@ -140,8 +140,7 @@ pub struct EnvelopeAddress<T = RawText> {
     pub host: Option<T>,
 }
 
-/// ENVELOPE (RFC 3501 7.4.2): what the header of a message says, not decoded. Its texts are its own, or those of the row in
-/// which it is stored.
+/// ENVELOPE (RFC 3501 7.4.2): the undecoded header fields of a message. The strings are owned, or borrowed from the stored row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Envelope<T = RawText> {
     /// Date.
@@ -153,10 +152,10 @@ pub struct Envelope<T = RawText> {
     /// From.
     #[n(2)]
     pub from: Vec<EnvelopeAddress<T>>,
-    /// Sender; empty means as From.
+    /// Sender. Empty means the same as From.
     #[n(3)]
     pub sender: Vec<EnvelopeAddress<T>>,
-    /// Reply-To; empty means as From.
+    /// Reply-To. Empty means the same as From.
     #[n(4)]
     pub reply_to: Vec<EnvelopeAddress<T>>,
     /// To.
@@ -177,7 +176,7 @@ pub struct Envelope<T = RawText> {
 }
 
 impl<T> Envelope<T> {
-    /// Whether surely no address was left out for want of room.
+    /// Whether it is certain that the size limit caused no address to be omitted.
     #[must_use]
     pub fn has_all_addresses(&self) -> bool {
         let lists = [&self.from, &self.sender, &self.reply_to, &self.to, &self.cc, &self.bcc];
@@ -191,19 +190,19 @@ pub struct Part {
     /// Index of the part that holds it; only part 0 has none.
     #[n(0)]
     pub parent: Option<u32>,
-    /// What it is.
+    /// The kind of the part.
     #[n(1)]
     pub kind: PartKind,
     /// Offset of its header in bytes.
     #[n(2)]
     pub header_start: u64,
-    /// Offset of its body: behind the empty line.
+    /// Offset of its body, after the empty line.
     #[n(3)]
     pub body_start: u64,
-    /// Offset behind its body: before the line end that belongs to the next delimiter.
+    /// End offset of its body, before the line ending that belongs to the next delimiter.
     #[n(4)]
     pub body_end: u64,
-    /// Lines of its body, a last one without line end counted.
+    /// Lines in its body, including an unterminated last line.
     #[n(5)]
     pub body_lines: u64,
     /// Its MIME fields.
@@ -214,7 +213,7 @@ pub struct Part {
     pub envelope: Option<Box<Envelope>>,
 }
 
-/// Ids by which a message finds its thread: without brackets, white space and comments, in order, none twice.
+/// The message ids used for threading: without brackets, whitespace and comments, in order, without duplicates.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct ThreadKeys {
     /// Message-ID.
@@ -228,7 +227,7 @@ pub struct ThreadKeys {
     pub references: Vec<RawText>,
 }
 
-/// What there is to know of a message without reading it again.
+/// The parsed metadata of a message, available without reading the message again.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Structure {
     /// Bytes of the message as fed, without a prefix.
@@ -240,7 +239,7 @@ pub struct Structure {
     /// Thread keys of the message.
     #[n(2)]
     pub thread: ThreadKeys,
-    /// The Date field as the reader of that time understood it. Older programs use it; see [`Structure::sent_date`].
+    /// The Date field as parsed when the structure was created. Older versions use it. See [`Structure::sent_date`].
     #[n(3)]
     pub sent: Option<SentDate>,
     /// Base subject (RFC 5256 2.1).
@@ -255,7 +254,7 @@ impl Structure {
         self.parts.first().and_then(|part| part.envelope.as_deref())
     }
 
-    /// The Date field as this program reads it, whichever program has stored the structure.
+    /// The Date field as this version parses it, regardless of which version stored the structure.
     #[must_use]
     pub fn sent_date(&self) -> Option<SentDate> {
         let written = self.envelope().and_then(|envelope| envelope.date.as_deref());
@@ -278,7 +277,7 @@ impl Structure {
         prefix_len.saturating_add(self.size)
     }
 
-    /// Where the header of part `index` stands, its empty line included; the prefix belongs to part 0.
+    /// The byte range of the header of part `index`, including its empty line. The prefix belongs to part 0.
     #[must_use]
     pub fn header_range(&self, index: usize, prefix_len: u64) -> Option<Range<u64>> {
         let part = self.parts.get(index)?;
@@ -290,14 +289,14 @@ impl Structure {
         Some(start..part.body_start.saturating_add(prefix_len))
     }
 
-    /// Where the body of part `index` stands.
+    /// The byte range of the body of part `index`.
     #[must_use]
     pub fn body_range(&self, index: usize, prefix_len: u64) -> Option<Range<u64>> {
         let part = self.parts.get(index)?;
         Some(part.body_start.saturating_add(prefix_len)..part.body_end.saturating_add(prefix_len))
     }
 
-    /// Indexes of the parts right inside part `index`, in order.
+    /// Indexes of the direct children of part `index`, in order.
     pub fn children(&self, index: usize) -> impl Iterator<Item = usize> + '_ {
         let inside = move |part: &&Part| part.parent.is_some_and(|parent| parent as usize >= index);
         self.parts
@@ -309,10 +308,10 @@ impl Structure {
             .map(move |(nth, _)| index + 1 + nth)
     }
 
-    /// Whether the invariants at the head of this file hold; if not, the first one that does not.
+    /// Checks the invariants in the module documentation.
     ///
     /// # Errors
-    /// The broken invariant in words.
+    /// Describes the first violated invariant.
     pub fn check(&self) -> Result<(), &'static str> {
         if self.parts.is_empty() || self.parts.len() > PARTS_MAX {
             return Err("count of parts is out of bounds");
@@ -333,13 +332,13 @@ impl Structure {
                 PartKind::Multipart => children >= 1,
             };
             if !legal {
-                return Err("a part holds a count of parts that its kind forbids");
+                return Err("a part has the wrong number of children for its kind");
             }
         }
         Ok(())
     }
 
-    /// `ends` has, per part, where its last child so far ends, and how many there are.
+    /// For each part, `ends` holds the end offset of its last child so far, and its child count.
     fn check_place(
         &self,
         index: usize,
@@ -353,7 +352,7 @@ impl Structure {
         let parent = part.parent.map(|parent| parent as usize);
         while open.last().copied() != parent {
             if open.pop().is_none() {
-                return Err("a part stands outside its parent");
+                return Err("a part is outside its parent");
             }
         }
         let Some(parent) = parent else {
@@ -364,16 +363,16 @@ impl Structure {
             };
         };
         let (Some(holder), Some((end, children))) = (self.parts.get(parent), ends.get_mut(parent)) else {
-            return Err("a part stands outside its parent");
+            return Err("a part is outside its parent");
         };
         if part.header_start < holder.body_start.max(*end) || part.body_end > holder.body_end {
-            return Err("a part reaches beyond its place");
+            return Err("a part overlaps a sibling or exceeds its parent");
         }
         *end = part.body_end;
         *children += 1;
         let is_root = holder.kind == PartKind::Message;
         if is_root != part.envelope.is_some() {
-            return Err("an envelope stands in the wrong part");
+            return Err("an envelope is on the wrong part");
         }
         Ok(())
     }

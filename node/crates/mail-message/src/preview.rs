@@ -1,4 +1,4 @@
-//! The first words of a message, as lists of messages show them (RFC 8970 3.3).
+//! The first words of a message, as shown in message lists (RFC 8970 3.3).
 
 use std::ops::Range;
 
@@ -9,7 +9,7 @@ use crate::part::{Part, PartKind, Structure};
 use crate::text_match::is_invisible;
 use crate::transfer::TransferEncoding;
 
-/// Makes the preview of a text that streams by.
+/// Builds the preview from a streamed text part.
 pub struct Preview {
     body: BodyText,
     words: Words,
@@ -24,7 +24,7 @@ struct Words {
 }
 
 impl Preview {
-    /// A reader, and the bytes of prefix and body that it is to be given. `None` if the message has no text of its own.
+    /// Returns a reader and the byte range (in prefix and body) to feed it. `None` if the message has no text of its own.
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64) -> Option<(Self, Range<u64>)> {
         let mut parts = structure.parts.iter().enumerate();
@@ -39,7 +39,7 @@ impl Preview {
         Some((preview, start..end.min(start + PREVIEW_SOURCE_BYTES_MAX)))
     }
 
-    /// Takes the next bytes. Returns whether it has enough.
+    /// Consumes the next bytes. Returns whether the preview is complete.
     pub fn push(&mut self, bytes: &[u8]) -> bool {
         bytes.chunks(SEARCHED_BYTES).any(|piece| {
             let mut text = String::new();

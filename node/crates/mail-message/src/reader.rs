@@ -1,14 +1,14 @@
-//! The MIME reader: a message in, chunk by chunk, its [`Structure`] out (RFC 5322, RFC 2045, RFC 2046).
+//! The streaming MIME parser, which builds the [`Structure`] of a message (RFC 5322, RFC 2045, RFC 2046).
 //!
 //! Invariants
-//! - Works on lines that end in LF, with or without CR before it; a bare CR ends no line. Of a line no more is kept
-//!   than tells a delimiter; the rest streams by, so state is bounded by `limits::STATE_BYTES_MAX`.
-//! - A header ends at its first empty line, at a delimiter, or with the message; lines in it that are no fields are
-//!   passed by. So what a delivery puts before a body joins the first header, whatever the body begins with.
-//! - `open` holds the parts that the current line stands in, outermost first; `parts[0]` is always the first of them.
-//!   The innermost is in its header while `in_header`.
-//! - The line end before a delimiter belongs to the delimiter (RFC 2046 5.1.1), but never reaches into a header.
-//! - Once a part had to be left out for `PARTS_MAX`, no delimiter counts any more: the rest belongs to the deepest part.
+//! - Lines end in LF or CR LF. A bare CR does not end a line. Only enough of a line to detect a delimiter is buffered, so state
+//!   is bounded by `limits::STATE_BYTES_MAX`.
+//! - A header ends at its first empty line, at a delimiter, or at the end of the message. Lines in it that are not fields are
+//!   skipped. So the prefix that a delivery adds joins the first header, whatever the body begins with.
+//! - `open` holds the parts that contain the current line, outermost first. The first is always `parts[0]`. While `in_header` is
+//!   set, the parser is in the header of the innermost one.
+//! - The line ending before a delimiter belongs to the delimiter (RFC 2046 5.1.1), but is never taken from a header.
+//! - Once `PARTS_MAX` has caused a part to be omitted, all further delimiters are ignored. The rest belongs to the deepest part.
 
 use crate::budget::Budget;
 use crate::field_scan::{FieldScan, ScannedField};
@@ -19,11 +19,11 @@ use crate::limits::{
 };
 use crate::part::{Part, PartKind, RawText, Structure};
 
-/// What each part takes beside the budgets: its encoding, and its type, or, where that was not written, two strings and a parameter.
+/// Memory per part outside the budgets: its encoding and its type. The default type takes two strings and a parameter.
 const DEFAULT_TYPE_BYTES: usize = 4 * VALUE_OVERHEAD + ENCODING_BYTES;
 const _: () = assert!(TYPE_BYTES + ENCODING_BYTES <= DEFAULT_TYPE_BYTES);
 
-/// See the head of this file.
+/// Parses a message chunk by chunk into its [`Structure`].
 #[derive(Debug)]
 pub struct StructureReader {
     /// Bytes read.
@@ -31,7 +31,7 @@ pub struct StructureReader {
     /// Line ends read.
     lines: u64,
     line: Line,
-    /// Of the line before: bytes of its line end, and whether anything stood before that.
+    /// For the previous line: the length of its line ending, and whether it had any text.
     last_end_bytes: u64,
     last_had_text: bool,
     in_header: bool,
@@ -51,33 +51,33 @@ struct Line {
     start: u64,
     bytes: u64,
     ends_in_cr: bool,
-    /// It may be a delimiter: `head` has its first bytes, `has_text_behind` says whether more than blanks follow.
+    /// The line may be a delimiter. `head` has its first bytes, and `has_text_behind` is set if non-whitespace follows them.
     may_delimit: bool,
     head: Vec<u8>,
     has_text_behind: bool,
 }
 
-/// A part that the current line stands in.
+/// A part that contains the current line.
 #[derive(Debug)]
 struct Open {
     part: usize,
-    /// Of a multipart whose last delimiter has not come.
+    /// The boundary of a multipart, until its closing delimiter.
     boundary: Option<Vec<u8>>,
-    /// Line ends before its body.
+    /// The number of line endings before its body.
     lines_before: u64,
     has_parts: bool,
     in_digest: bool,
 }
 
-/// Where parts end.
+/// A position at which parts end.
 #[derive(Clone, Copy)]
 struct Cut {
     at: u64,
-    /// Line ends before `at`.
+    /// The number of line endings before `at`.
     lines: u64,
-    /// Text without line end stands right before `at`.
+    /// An unterminated line directly precedes `at`.
     has_rest: bool,
-    /// Line ends before the current line: those before a part that begins behind `at`.
+    /// The number of line endings before the current line. Used for a part that begins after `at`.
     lines_before_line: u64,
 }
 
@@ -121,8 +121,8 @@ impl StructureReader {
         reader
     }
 
-    /// A reader that treats message/global as it treats message/rfc822 (RFC 9051 6.4.5.1). Its result is never stored: older
-    /// programs would show it to IMAP4rev1, where that type has no parts.
+    /// Creates a reader that treats message/global like message/rfc822 (RFC 9051 6.4.5.1). Its result is never stored, because
+    /// older versions would show it to IMAP4rev1 clients, for which that type has no parts.
     #[must_use]
     pub fn opening_global() -> Self {
         Self {
@@ -158,7 +158,7 @@ impl StructureReader {
         let cut = Cut {
             at: self.offset,
             lines: self.lines,
-            // A delimiter too is a line of the parts around it.
+            // A delimiter also counts as a line of the enclosing parts.
             has_rest: self.line.bytes > 0,
             lines_before_line: self.lines,
         };
@@ -203,7 +203,7 @@ impl StructureReader {
             + self.line.head.capacity()
     }
 
-    /// Bytes of the current line, none of them its LF.
+    /// Consumes bytes of the current line, excluding its LF.
     fn piece(&mut self, piece: &[u8]) {
         self.offset += piece.len() as u64;
         let line = &mut self.line;
@@ -261,8 +261,8 @@ impl StructureReader {
         self.line.head.clear();
     }
 
-    /// The innermost multipart whose delimiter the current line is: two hyphens, boundary, two more on the last one,
-    /// blanks.
+    /// Finds the innermost multipart that the current line delimits. A delimiter is two hyphens, the boundary, two more hyphens
+    /// if it is the closing one, and optional whitespace.
     fn delimiter(&self) -> Option<Delimiter> {
         if !self.line.may_delimit || self.line.has_text_behind {
             return None;
@@ -276,7 +276,7 @@ impl StructureReader {
         })
     }
 
-    /// Ends what the delimiter ends, and begins a part behind it. False if it does not count, for want of room.
+    /// Closes the parts that the delimiter ends and begins the next one. Returns false if the part limit causes it to be ignored.
     fn at_delimiter(&mut self, delimiter: &Delimiter, lines_before: u64) -> bool {
         if !delimiter.is_last && self.parts.len() >= PARTS_MAX {
             self.frozen = true;
@@ -358,9 +358,9 @@ impl StructureReader {
         }
     }
 
-    /// Ends all parts but the `level` outermost ones at `cut`, or where their headers end if that is behind it.
+    /// Ends all parts except the `level` outermost ones at `cut`, or at the end of their headers if that is later.
     fn close_down_to(&mut self, level: usize, cut: Cut) {
-        // A header that ends as a message/rfc822 part opens the next one; depth bounds that.
+        // Ending the header of a message/rfc822 part opens another header. The depth limit bounds this loop.
         while self.in_header && self.open.len() > level {
             self.end_header(cut);
         }

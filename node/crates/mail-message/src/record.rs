@@ -1,13 +1,13 @@
 //! The stored form of a structure: the structure row of a body (DESIGN D19, M2).
 //!
-//! Layout: format version (1 byte), then minicbor with numbered fields. Field numbers are never reused; what a later
-//! version adds is skipped. [`PARSER_VERSION`] tells which rules of reading gave the structure: a row of an older one
-//! is as valid as ever, and parsing anew is a command of its own.
+//! Layout: format version (1 byte), then minicbor with numbered fields. Field numbers are never reused, and fields added by a
+//! later version are skipped. [`PARSER_VERSION`] records which parser produced the structure. A row from an older parser remains
+//! valid, and reparsing is a separate command.
 //!
 //! A third field has the downgraded form, if the body has one. Only [`StructureRow::downgraded`] reads it.
 //!
-//! Invariants: a row is at most `RECORD_BYTES_MAX` long, because a reader keeps no more than that; a decoded row keeps
-//! the invariants of [`Structure`], or is damage.
+//! Invariants: a row is at most `RECORD_BYTES_MAX` long, because the parser retains no more than that. A decoded row that
+//! violates the invariants of [`Structure`] is reported as damaged.
 
 use minicbor::bytes::ByteSlice;
 use minicbor::{Decode, Decoder, Encode};
@@ -20,23 +20,22 @@ use crate::part::{Envelope, Part, PartKind, Structure};
 
 const FORMAT_VERSION: u8 = 1;
 
-/// The numbers of the fields on the way from a row to the envelope of its message: structure, parts, the first of these,
-/// envelope.
+/// The path of field numbers from a row to the envelope of its message: structure, parts, first part, envelope.
 const TO_ENVELOPE: [u64; 4] = [1, 1, 0, 7];
 
-/// Raised whenever the reader gives another structure for the same bytes.
+/// Incremented whenever the parser produces a different structure for the same bytes.
 pub const PARSER_VERSION: u32 = 4;
 
-/// The first reader that understands a Content-Transfer-Encoding in quotes.
+/// The first parser version that understands a quoted Content-Transfer-Encoding.
 const READS_QUOTED_ENCODINGS: u32 = 4;
 
 /// A structure as it is stored.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StructureRow {
-    /// The [`PARSER_VERSION`] that gave the structure.
+    /// The [`PARSER_VERSION`] that produced the structure.
     #[n(0)]
     pub parser_version: u32,
-    /// What was read.
+    /// The parsed structure.
     #[n(1)]
     pub structure: Structure,
 }
@@ -44,7 +43,7 @@ pub struct StructureRow {
 /// The third field of a row.
 #[derive(Decode)]
 struct DowngradedForm<'a> {
-    /// The edits, and the row of what they give.
+    /// The edits, and the encoded row of the edited message.
     #[b(2)]
     form: Option<(Edits, &'a ByteSlice)>,
 }
@@ -52,25 +51,25 @@ struct DowngradedForm<'a> {
 /// Why a stored row cannot be read.
 #[derive(Debug, Error)]
 pub enum RecordError {
-    /// Shorter than its version.
+    /// The row lacks even the version byte.
     #[error("structure row is empty")]
     Empty,
-    /// Written by a program newer than this one.
+    /// Written by a newer version.
     #[error("structure row has format version {0}, this program knows {FORMAT_VERSION}")]
     Version(u8),
-    /// Longer than any row that was ever written.
+    /// Longer than any valid row.
     #[error("structure row of {0} bytes is too long")]
     TooLong(usize),
-    /// Not what minicbor wrote.
+    /// CBOR decoding failed.
     #[error("structure row is damaged: {0}")]
     Damaged(#[from] minicbor::decode::Error),
-    /// Read, but no structure of a message.
+    /// The row decodes, but violates an invariant.
     #[error("structure row is damaged: {0}")]
     Illegal(&'static str),
 }
 
 impl StructureRow {
-    /// A row made by the reader of this program.
+    /// Creates a row with the current parser version.
     #[must_use]
     pub fn new(structure: Structure) -> Self {
         Self {
@@ -79,8 +78,8 @@ impl StructureRow {
         }
     }
 
-    /// Whether an older reader has probably missed the encoding of an attachment. Texts, reports and OpenPGP parts mostly have
-    /// none, so they are no sign of that.
+    /// Whether an older parser probably missed the encoding of an attachment. Text, report and OpenPGP parts usually have no
+    /// encoding, so they are not evidence of that.
     #[must_use]
     pub fn may_lack_encoding(&self) -> bool {
         let lacks = |Part { kind, mime, .. }: &Part| {
@@ -100,7 +99,7 @@ impl StructureRow {
         with_version(self)
     }
 
-    /// The same with the downgraded form: its `edits`, and its `structure`.
+    /// The bytes to store, including the downgraded form: its `edits` and its `structure`.
     #[must_use]
     pub fn encode_with_downgrade(&self, edits: &Edits, structure: Structure) -> Vec<u8> {
         let row = Self::new(structure).encode();
@@ -111,10 +110,11 @@ impl StructureRow {
         ))
     }
 
-    /// The edits that give the downgraded form of a body, and the row of that form. Without edits it is the row itself.
+    /// Returns the edits that downgrade a body, and the row of the downgraded form. If there are no edits, that is the row
+    /// itself.
     ///
     /// # Errors
-    /// As [`StructureRow::decode`], as far as it reads.
+    /// Like [`StructureRow::decode`], for the fields that it reads.
     pub fn downgraded(bytes: &[u8]) -> Result<(Edits, &[u8]), RecordError> {
         match minicbor::decode::<DowngradedForm<'_>>(fields(bytes)?)?.form {
             Some((edits, row)) if edits.are_in_order() => Ok((edits, row)),
@@ -126,18 +126,18 @@ impl StructureRow {
     /// Reads stored bytes.
     ///
     /// # Errors
-    /// [`RecordError::Version`] for the row of a newer program, anything else for damage.
+    /// [`RecordError::Version`] for a row from a newer version. Any other error means that the row is damaged.
     pub fn decode(bytes: &[u8]) -> Result<Self, RecordError> {
         let row: Self = minicbor::decode(fields(bytes)?)?;
         row.structure.check().map_err(RecordError::Illegal)?;
         Ok(row)
     }
 
-    /// Appends the `envelope` of RFC 3501 of stored bytes. Reads and copies nothing else of them: lists of messages ask for
-    /// thousands.
+    /// Appends the RFC 3501 `envelope` directly from a stored row. Decodes and copies nothing else, because message lists request
+    /// thousands of envelopes.
     ///
     /// # Errors
-    /// As [`StructureRow::decode`], as far as it reads.
+    /// Like [`StructureRow::decode`], for the fields that it reads.
     pub fn append_envelope(bytes: &[u8], out: &mut Vec<u8>) -> Result<(), RecordError> {
         let mut decoder = Decoder::new(fields(bytes)?);
         for number in TO_ENVELOPE {
@@ -162,7 +162,7 @@ fn with_version(fields: impl Encode<()>) -> Vec<u8> {
     bytes
 }
 
-/// What follows the version.
+/// Checks the size and version, and returns the bytes after the version.
 fn fields(bytes: &[u8]) -> Result<&[u8], RecordError> {
     if bytes.len() > RECORD_BYTES_MAX {
         return Err(RecordError::TooLong(bytes.len()));

@@ -1,12 +1,14 @@
-//! SEARCH BODY and TEXT (RFC 3501 6.4.4) over a message that streams by, guided by its structure.
+//! SEARCH BODY and TEXT (RFC 3501 6.4.4) over a streamed message, guided by its structure.
 //!
-//! What is searched: headers of the message (TEXT alone) and of messages in it, encoded words decoded, field by field; of the fields
-//! that say what a part is, its names and description, since nobody looks for "text/plain" in a body (TEXT has them whole, too);
-//! text parts, and such message/* parts as have no parts inside (delivery reports), as people read them
-//! (`body_text.rs`). Not searched: what stands between parts, and anything else.
+//! The search covers:
+//! - The headers of the message (TEXT only) and of enclosed messages, field by field, with encoded words decoded.
+//! - The file name and description from a part's MIME fields. TEXT also searches these fields whole, but BODY does not, since
+//!   nobody looks for "text/plain" in a body.
+//! - The readable text (`body_text.rs`) of text parts, and of message/* parts without children (delivery reports).
 //!
-//! Invariants: no occurrence reaches from one field or part into the next; a piece of a few kilobytes and one field
-//! are all that is held.
+//! Nothing else is searched, including the text between parts.
+//!
+//! Invariants: a match never spans two fields or parts. Only a chunk of a few kilobytes and one field are buffered.
 
 use std::ops::Range;
 
@@ -21,7 +23,7 @@ use crate::part::{Part, PartKind, Structure};
 use crate::text_match::TextMatch;
 use crate::transfer::TransferEncoding;
 
-/// Where a key may stand.
+/// Where a key may match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchScope {
     /// SEARCH BODY: not in the header of the message.
@@ -33,16 +35,16 @@ pub enum SearchScope {
 /// Looks for several keys in one pass.
 pub struct TextSearch {
     keys: Vec<(SearchScope, TextMatch)>,
-    /// What is still to be read, last first.
+    /// The segments still to be read, in reverse order.
     segments: Vec<Segment>,
     current: Option<Current>,
     offset: u64,
-    /// What the last header says. Structures of older readers lack an encoding that stands in quotes.
+    /// The encoding from the last header. Structures from older parsers lack an encoding that was quoted.
     encoding: Option<TransferEncoding>,
     text: String,
 }
 
-/// A stretch of the message that is searched.
+/// A range of the message that is searched.
 struct Segment {
     range: Range<u64>,
     is_message_header: bool,
@@ -54,7 +56,7 @@ enum Content {
     Body { markup: Markup, charset: Vec<u8> },
 }
 
-/// The stretch that is being read.
+/// The segment that is being read.
 struct Current {
     end: u64,
     is_message_header: bool,
@@ -100,7 +102,7 @@ impl TextSearch {
         }
     }
 
-    /// Takes the next bytes of the message, prefix first. Answers whether everything was found: no more is needed then.
+    /// Consumes the next bytes of the message, prefix first. Returns true once all keys are found and no more input is needed.
     pub fn push(&mut self, chunk: &[u8]) -> bool {
         for piece in chunk.chunks(SEARCHED_BYTES) {
             if self.is_complete() {
@@ -111,7 +113,7 @@ impl TextSearch {
         self.is_complete()
     }
 
-    /// The message has ended: which keys were found, in the order they were given.
+    /// Ends the message. Returns whether each key was found, in the order given.
     #[must_use]
     pub fn finish(mut self) -> Vec<bool> {
         self.end_current();
@@ -153,7 +155,7 @@ impl TextSearch {
         bytes.split_at(len)
     }
 
-    /// Begins the next stretch if it is reached.
+    /// Begins the next segment if the offset has reached it.
     fn begin_next(&mut self) -> bool {
         let Some(segment) = self.segments.pop_if(|next| next.range.start <= self.offset) else {
             return false;
@@ -264,7 +266,7 @@ fn match_field(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, f
     }
 }
 
-/// What people see of the field of a part, by its name in lower case: how its file is called, and what it is said to be.
+/// The user-visible value of a MIME field: the file name or the description. `name` is in lower case.
 fn shown_of_part(name: &[u8], value: &[u8]) -> Option<String> {
     let mut budget = Budget::new(MIME_TEXT_BYTES_MAX);
     match name {
@@ -407,7 +409,7 @@ mod tests {
             let mut reader = StructureReader::new();
             reader.push(message.as_bytes());
             let mut structure = reader.finish();
-            // As an older reader stored it.
+            // Simulate a structure stored by an older parser.
             structure.parts[0].mime.encoding = None;
             for cut in [1, 3, usize::MAX] {
                 let mut search =

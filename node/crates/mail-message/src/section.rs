@@ -1,11 +1,11 @@
-//! Sections of BODY[...] (RFC 3501 6.4.5) as ranges of the message: from offsets alone, without reading it.
+//! Maps sections of BODY[...] (RFC 3501 6.4.5) to byte ranges, using only the stored offsets.
 
 use std::ops::Range;
 
 use crate::header_filter::HeaderFilter;
 use crate::part::{PartKind, Structure};
 
-/// What of a part is asked for.
+/// The requested portion of a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SectionText {
     /// The body of the part; with an empty path, the message.
@@ -27,20 +27,20 @@ pub enum SectionText {
 pub struct Section {
     /// Part numbers, from 1; empty for the message itself.
     pub path: Vec<u32>,
-    /// What of it.
+    /// The portion of that part.
     pub text: SectionText,
 }
 
 /// The bytes of a section.
 #[derive(Debug)]
 pub enum SectionBytes {
-    /// They stand there.
+    /// A plain byte range of the message.
     Range(Range<u64>),
-    /// What `filter` lets through of the header that stands there.
+    /// The bytes of a header that pass `filter`.
     Filtered {
         /// The header.
         header: Range<u64>,
-        /// To be fed with it.
+        /// The filter to feed the header to.
         filter: HeaderFilter,
     },
 }
@@ -55,7 +55,7 @@ impl SectionBytes {
 }
 
 impl Structure {
-    /// Where the bytes of `section` stand in prefix and body; `None` where the message has no such part.
+    /// Locates the bytes of `section` in prefix and body. Returns `None` if the message has no such part.
     #[must_use]
     pub fn section(&self, section: &Section, prefix_len: u64) -> Option<SectionBytes> {
         let at = self.part_at(&section.path)?;
@@ -79,7 +79,7 @@ impl Structure {
             SectionText::HeaderFields(names) => Some(SectionBytes::filtered(header, names, false)),
             SectionText::HeaderFieldsNot(names) => Some(SectionBytes::filtered(header, names, true)),
             SectionText::Text => {
-                // The rest of the message, be there what may behind its last part.
+                // The rest of the message, including anything after its last part.
                 let end = match at {
                     None => self.total_size(prefix_len),
                     Some(_) => self.body_range(root, prefix_len)?.end,

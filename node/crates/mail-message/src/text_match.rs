@@ -1,16 +1,15 @@
-//! Case-insensitive substring search over text that streams by.
+//! Case-insensitive substring search over streamed text.
 //!
-//! Invariants: an occurrence is found however the text is cut; state is a number and a flag besides the key; each byte of text
-//! costs constant time on average (Knuth, Morris, Pratt). Letters compare by [`fold`].
+//! Invariants: matches do not depend on how the text is chunked. Besides the key, the state is one number and one flag. Each byte
+//! of text costs amortized constant time (Knuth-Morris-Pratt). Characters are compared after [`fold`].
 
 use unicode_normalization::char::decompose_canonical;
 
-/// `text` with differences of case taken away: upper case, then lower case, of each character, so that also forms of
-/// one letter that differ in lower case alone (final sigma) become equal. Letters with marks are taken apart, since programs write them
-/// as one character or as several.
+/// Case-folds `text`. Each character is mapped to upper case and then to lower case, which also unifies lower-case variants such
+/// as final sigma. Accented letters are decomposed, since programs write them in both composed and decomposed form.
 ///
-/// What a reader cannot tell apart is equal, too: any run of white space is one blank, invisible characters are left out, and
-/// typographic quotes and hyphens are those of the keyboard.
+/// Text that looks the same also becomes equal: a run of whitespace becomes one space, invisible characters are removed, and
+/// typographic quotes and hyphens become ASCII.
 #[must_use]
 pub fn fold(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
@@ -39,7 +38,7 @@ fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
     }
 }
 
-/// The soft hyphen, joiners, spaces without width, and marks of direction.
+/// The soft hyphen, joiners, zero-width spaces, and directional marks.
 pub(crate) fn is_invisible(letter: char) -> bool {
     matches!(letter, '\u{ad}' | '\u{34f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
@@ -48,7 +47,7 @@ pub(crate) fn is_invisible(letter: char) -> bool {
 #[derive(Clone, Debug)]
 pub struct TextMatch {
     key: Vec<u8>,
-    /// For each prefix of the key, how long its longest proper prefix is that is its suffix too.
+    /// For each prefix of the key, the length of its longest proper prefix that is also its suffix.
     borders: Vec<usize>,
     /// Bytes of the key that the text so far ends with.
     matched: usize,
@@ -58,7 +57,7 @@ pub struct TextMatch {
 }
 
 impl TextMatch {
-    /// A search for `key`. An empty one is in every text, so is found at once.
+    /// Creates a search for `key`. An empty key matches immediately.
     #[must_use]
     pub fn new(key: &str) -> Self {
         let key = fold(key).into_bytes();
@@ -74,7 +73,7 @@ impl TextMatch {
         }
     }
 
-    /// Takes the next piece of the text; answers whether the key was found so far.
+    /// Consumes the next piece of text. Returns whether the key has been found.
     pub fn push(&mut self, text: &str) -> bool {
         if self.found {
             return true;
@@ -98,7 +97,7 @@ impl TextMatch {
         self.found
     }
 
-    /// What follows is another text: no occurrence reaches over this place.
+    /// Starts a new text. No match spans this point.
     pub fn restart(&mut self) {
         self.matched = 0;
         self.is_after_blank = false;

@@ -1,24 +1,24 @@
-//! Transfer encodings (RFC 2045 6.7, 6.8) piece by piece. Damaged input gives what can be read of it: base64 skips
-//! what is not of its alphabet, quoted-printable keeps an equals sign that nothing legal follows.
+//! Streaming decoders for transfer encodings (RFC 2045 6.7, 6.8). Malformed input is decoded as far as possible: base64 skips
+//! bytes outside its alphabet, and quoted-printable keeps an equals sign that starts no valid escape.
 
 use crate::limits::BLANKS_HELD_MAX;
 use crate::params::hex_digit;
 
-/// How the bytes of a body are coded.
+/// The transfer encoding of a body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TransferEncoding {
-    /// 7bit, 8bit, binary, and what nobody knows.
+    /// 7bit, 8bit, binary, and unknown encodings.
     Identity,
     /// RFC 2045 6.8.
     Base64,
     /// RFC 2045 6.7.
     QuotedPrintable,
-    /// The Q of RFC 2047 with spaces put in place: no soft line breaks, no trailing space lost.
+    /// The Q encoding of RFC 2047, after underscores have become spaces. It has no soft line breaks and keeps trailing spaces.
     QuotedWord,
 }
 
 impl TransferEncoding {
-    /// What a Content-Transfer-Encoding says.
+    /// Parses the value of a Content-Transfer-Encoding.
     #[must_use]
     pub fn of(written: Option<&[u8]>) -> Self {
         match written {
@@ -29,14 +29,14 @@ impl TransferEncoding {
     }
 }
 
-/// Decodes a body that streams by.
+/// A streaming decoder of a transfer encoding.
 #[derive(Clone, Debug)]
 pub struct TransferReader {
     encoding: TransferEncoding,
-    /// base64: bits read and not yet given out, and how many.
+    /// base64: the bits not yet emitted, and their count.
     bits: u32,
     bit_count: u32,
-    /// Quoted-printable: what stands before the next byte, undecided: an escape, or blanks that may end a line.
+    /// Quoted-printable: bytes whose meaning depends on what follows, either a partial escape or possibly trailing whitespace.
     held: Vec<u8>,
 }
 
@@ -52,7 +52,7 @@ impl TransferReader {
         }
     }
 
-    /// Appends to `out` what `bytes` complete.
+    /// Decodes `bytes` and appends the completed output to `out`.
     pub fn push(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
         match self.encoding {
             TransferEncoding::Identity => out.extend_from_slice(bytes),
@@ -62,9 +62,9 @@ impl TransferReader {
         }
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining output.
     pub fn finish(self, out: &mut Vec<u8>) {
-        // Blanks before the end of all are the sender's padding, a lone equals sign is a soft line break.
+        // At the end of the input, whitespace is the sender's padding, and a lone equals sign is a soft line break.
         let word = self.encoding == TransferEncoding::QuotedWord;
         let is_escape = self.held.len() > 1 && self.held.first() == Some(&b'=');
         if word || is_escape {
@@ -80,7 +80,7 @@ impl TransferReader {
             b'+' | b'-' => 62,
             b'/' | b'_' => 63,
             b'=' => {
-                // Padding ends a run; what follows is a run of its own (joined attachments).
+                // Padding ends a run. Any further data starts a new run (concatenated attachments).
                 self.bits = 0;
                 self.bit_count = 0;
                 return;
@@ -117,7 +117,7 @@ impl TransferReader {
         }
     }
 
-    /// The byte behind `=`, or behind `=` and more that is held.
+    /// Handles a byte within an escape that began with `=`.
     fn escaped(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
         let second = self.held.get(1).copied();
         match (second, byte) {

@@ -1,7 +1,7 @@
 //! Mail addresses as the directory compares them (DESIGN M12): local part and domain in ASCII lower case, international
 //! domains as A-labels.
 //!
-//! Must not know: how envelopes and headers are read, which belongs to the wire and to `mail-message`.
+//! Must not know: how envelopes and headers are parsed. That belongs to the wire crates and to `mail-message`.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use minicbor::{Decode, Encode};
 use crate::envelope::write_local;
 use crate::limits::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
 
-/// Why a text is no address or no domain.
+/// Why a string is not a valid address or domain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidAddress {
     /// No `@`, or nothing before it.
@@ -33,7 +33,7 @@ impl Domain {
     /// Reads a domain, normalising it.
     ///
     /// # Errors
-    /// When it is no domain name.
+    /// Fails if `text` is not a valid domain name.
     pub fn new(text: &str) -> Result<Self, InvalidAddress> {
         let text = text.strip_suffix('.').unwrap_or(text);
         let ascii = idna::domain_to_ascii(text).map_err(|_| InvalidAddress::Domain)?;
@@ -51,7 +51,7 @@ impl Domain {
         Ok(Self(ascii))
     }
 
-    /// As compared.
+    /// The normalized form, as used for comparison.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -74,7 +74,7 @@ pub struct Address {
 }
 
 impl Address {
-    /// An address of its two parts. `local` is unquoted.
+    /// Builds an address from its two parts. `local` is unquoted.
     ///
     /// # Errors
     /// When the local part is empty, too long or has control characters.
@@ -89,28 +89,29 @@ impl Address {
         Ok(Self { local, domain })
     }
 
-    /// Reads `local@domain`, split at the last `@`. `local` may be a quoted string (RFC 5321 4.1.2), and is the same without quotes.
+    /// Parses `local@domain`, splitting at the last `@`. `local` may be a quoted string (RFC 5321 4.1.2), which equals its
+    /// unquoted form.
     ///
     /// # Errors
-    /// When one of its parts is not legal.
+    /// Fails if either part is invalid.
     pub fn new(text: &str) -> Result<Self, InvalidAddress> {
         let (local, domain) = split(text)?;
         Self::of(&local, domain)
     }
 
-    /// What stands before the `@`, unquoted, in lower case.
+    /// The local part, unquoted and in lower case.
     #[must_use]
     pub fn local(&self) -> &str {
         &self.local
     }
 
-    /// What stands after it.
+    /// The domain.
     #[must_use]
     pub fn domain(&self) -> &Domain {
         &self.domain
     }
 
-    /// As envelopes and header fields write it: the local part is quoted where it must be.
+    /// The form for envelopes and header fields, with the local part quoted if necessary.
     #[must_use]
     pub fn quoted(&self) -> String {
         let mut text = String::new();
@@ -120,7 +121,7 @@ impl Address {
         text
     }
 
-    /// The address without its `+detail`, and the detail; `None` without one, or with nothing before the `+`.
+    /// Splits off the `+detail`. Returns `None` if there is no `+`, or nothing before it.
     #[must_use]
     pub fn split_detail(&self) -> Option<(Self, &str)> {
         let (base, detail) = self.local.split_once('+').filter(|(base, _)| !base.is_empty())?;
@@ -137,7 +138,7 @@ pub(crate) fn split(text: &str) -> Result<(String, Domain), InvalidAddress> {
     Ok((quoted.map_or_else(|| local.to_owned(), unescaped), Domain::new(domain)?))
 }
 
-/// What stands in quotes: a backslash gives way to what follows it.
+/// Removes the backslash escapes from the content of a quoted string.
 fn unescaped(quoted: &str) -> String {
     let mut letters = quoted.chars();
     let next = || match letters.next() {

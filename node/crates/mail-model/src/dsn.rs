@@ -1,8 +1,8 @@
-//! What a sender asks to be told about a message (RFC 3461), and the codes in which it is told (RFC 3463).
+//! A sender's requests for delivery status notifications (DSNs, RFC 3461), and enhanced status codes (RFC 3463).
 //!
 //! Mail groups store these values, so their field numbers never change.
 //!
-//! Must not know: how a protocol writes them. Texts are decoded from xtext.
+//! Must not know: their wire format. Strings are already decoded from xtext.
 
 use std::fmt;
 
@@ -14,12 +14,12 @@ pub struct MessageDsn {
     /// `RET`.
     #[n(0)]
     pub returned: Option<Returned>,
-    /// `ENVID`: the sender's own name for the transaction.
+    /// `ENVID`: the sender's identifier for the transaction.
     #[n(1)]
     pub envelope_id: Option<String>,
 }
 
-/// How much of a message the notice of a failure has.
+/// How much of a message a bounce returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Returned {
@@ -43,7 +43,7 @@ pub struct RecipientDsn {
 }
 
 impl RecipientDsn {
-    /// What the sender is told of. Without `NOTIFY` that is failure and delay (RFC 3461 4.1).
+    /// The events that the sender is notified of. Without `NOTIFY`, these are failure and delay (RFC 3461 4.1).
     #[must_use]
     pub fn wanted(&self) -> Notify {
         self.notify.unwrap_or(Notify {
@@ -54,7 +54,7 @@ impl RecipientDsn {
     }
 }
 
-/// The type of an address and its ASCII form, for `ORCPT` and the fields of a notice (RFC 6533 3).
+/// The type of an address and its ASCII form, for `ORCPT` and the fields of a DSN (RFC 6533 3).
 #[must_use]
 pub fn typed_address(address: &str) -> (&'static str, String) {
     if address.is_ascii() {
@@ -67,7 +67,7 @@ pub fn typed_address(address: &str) -> (&'static str, String) {
     ("utf-8", address.chars().map(written).collect())
 }
 
-/// The address in a [`RecipientDsn::original`], for people to read. `None` if it is not a mail address.
+/// The address in a [`RecipientDsn::original`], in human-readable form. `None` if it is not a mail address.
 #[must_use]
 pub fn original_address(original: &str) -> Option<String> {
     let (kind, address) = original.split_once(';')?;
@@ -84,7 +84,7 @@ pub fn original_address(original: &str) -> Option<String> {
     Some(text)
 }
 
-/// The events of which a sender wants a notice. `NEVER` has none.
+/// The events for which a sender wants a DSN. For `NEVER`, all are false.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Notify {
     /// `SUCCESS`.

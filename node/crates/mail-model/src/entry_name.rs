@@ -6,16 +6,16 @@ use minicbor::{Decode, Encode};
 
 use crate::limits::ENTRY_NAME_BYTES_MAX;
 
-/// Why a text cannot name an entry.
+/// Why a string is not a valid entry name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidEntryName {
-    /// It has another first part.
+    /// The first part is neither `private` nor `shared`.
     #[error("an entry name begins with /private or /shared")]
     Scope,
     /// Two slashes in a row, or one at the end.
     #[error("an entry name has no empty part")]
     Empty,
-    /// A character that no name has.
+    /// A forbidden character.
     #[error("an entry name is printable ASCII without % and *")]
     Character,
     /// Over [`ENTRY_NAME_BYTES_MAX`].
@@ -23,16 +23,16 @@ pub enum InvalidEntryName {
     TooLong,
 }
 
-/// A legal name of an entry, or one of the two scopes.
+/// A valid entry name, or one of the two scopes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(transparent)]
 pub struct EntryName(#[n(0)] String);
 
 impl EntryName {
-    /// Reads a name in any case.
+    /// Parses a name, ignoring case.
     ///
     /// # Errors
-    /// When it cannot name an entry.
+    /// Fails if `text` is not a valid entry name.
     pub fn new(text: &[u8]) -> Result<Self, InvalidEntryName> {
         if text.len() > ENTRY_NAME_BYTES_MAX {
             return Err(InvalidEntryName::TooLong);
@@ -78,7 +78,7 @@ impl EntryName {
         self.0.rfind('/') == Some(0)
     }
 
-    /// The names above it, the nearest first.
+    /// The names of its ancestors, nearest first.
     pub fn above(&self) -> impl Iterator<Item = &str> {
         let ends = self.0.rmatch_indices('/').filter(|(at, _)| *at > 0);
         ends.map(|(at, _)| &self.0[..at])

@@ -1,8 +1,7 @@
-//! The envelope of a message (RFC 5321 2.3.1): who sent it, and whom it is for. Local parts are unquoted, domains
-//! normalised, and source routes gone.
+//! The envelope of a message (RFC 5321 2.3.1): its sender and recipients. Local parts are unquoted, domains are normalised, and
+//! source routes are removed.
 //!
-//! Invariant: a mailbox holds no control character, so that nothing from outside can end a line of a reply or of a
-//! header.
+//! Invariant: a mailbox has no control characters, so untrusted input cannot terminate a reply line or a header line.
 //!
 //! Must not know: which addresses exist, how a protocol writes a path.
 
@@ -12,7 +11,7 @@ use std::net::IpAddr;
 use crate::address::{Address, Domain, split};
 use crate::limits::LOCAL_BYTES_MAX;
 
-/// What stands after the `@`.
+/// The part of a mailbox after the `@`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Host {
     /// A domain name.
@@ -24,14 +23,14 @@ pub enum Host {
 /// Local part and host of one mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Mailbox {
-    /// As the client meant it: unquoted, case kept.
+    /// Unquoted, with the client's case preserved.
     local: String,
     host: Host,
 }
 
 impl Mailbox {
-    /// A mailbox of its two parts, `local` unquoted. `None` unless that has 1 to [`LOCAL_BYTES_MAX`] octets, and
-    /// neither control characters nor line separators.
+    /// Builds a mailbox from its two parts. `local` is unquoted. Returns `None` unless it has 1 to [`LOCAL_BYTES_MAX`] octets and
+    /// no control characters or line separators.
     #[must_use]
     pub fn new(local: String, host: Host) -> Option<Self> {
         let breaks = |c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}');
@@ -46,13 +45,13 @@ impl Mailbox {
         Self::new(local, Host::Domain(domain))
     }
 
-    /// What stands before the `@`, unquoted, in the client's spelling.
+    /// The local part, unquoted, in the client's spelling.
     #[must_use]
     pub fn local(&self) -> &str {
         &self.local
     }
 
-    /// What stands after it.
+    /// The domain or address literal.
     #[must_use]
     pub fn host(&self) -> &Host {
         &self.host
@@ -68,21 +67,21 @@ impl Mailbox {
     }
 }
 
-/// Who gets the notice when a message cannot be delivered.
+/// The envelope sender, who receives bounces.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ReversePath {
-    /// `<>`: nobody; what comes so is itself a notice, and is never answered by another (RFC 5321 4.5.5).
+    /// `<>`: the null sender. Such a message is itself a notification, and never triggers another (RFC 5321 4.5.5).
     Null,
     /// The sender.
     Mailbox(Mailbox),
 }
 
-/// Whom a message is for.
+/// An envelope recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ForwardPath {
-    /// `<postmaster>` without a domain, which every server takes (RFC 5321 4.5.1).
+    /// `<postmaster>` without a domain, which every server must accept (RFC 5321 4.5.1).
     Postmaster,
-    /// Any mailbox, `postmaster` of a domain among them.
+    /// Any mailbox, including `postmaster` at a domain.
     Mailbox(Mailbox),
 }
 

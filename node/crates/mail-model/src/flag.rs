@@ -1,6 +1,6 @@
 //! Flags of a message: the five system flags, and keywords (RFC 3501 2.3.2, DESIGN M7).
 //!
-//! `\Recent` is no flag here: it belongs to a session, not to a message.
+//! `\Recent` is not included, because it belongs to a session and not to a message.
 
 use std::fmt;
 use std::ops::{BitOr, BitOrAssign};
@@ -36,7 +36,7 @@ impl SystemFlags {
         (Self::DRAFT, "\\Draft"),
     ];
 
-    /// The flag of a name such as `\Seen`, in any case.
+    /// Looks up a flag by a name such as `\Seen`, ignoring case.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         let named = Self::NAMED.iter().find(|(_, known)| known.eq_ignore_ascii_case(name));
@@ -67,13 +67,13 @@ impl SystemFlags {
         self.0 == 0
     }
 
-    /// As stored.
+    /// The stored representation.
     #[must_use]
     pub const fn bits(self) -> u8 {
         self.0
     }
 
-    /// From what [`SystemFlags::bits`] gave; bits that mean nothing are dropped.
+    /// The inverse of [`SystemFlags::bits`]. Unknown bits are dropped.
     #[must_use]
     pub const fn from_bits(bits: u8) -> Self {
         Self(bits & 0b1_1111)
@@ -100,14 +100,14 @@ impl fmt::Debug for SystemFlags {
     }
 }
 
-/// Why a text is no keyword.
+/// A string that is not a valid keyword.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "a keyword is 1 to {KEYWORD_BYTES_MAX} printable ASCII characters without space, quotes, brackets, \\, %, *, {{ or ]"
 )]
 pub struct InvalidKeyword;
 
-/// A keyword (RFC 3501 `flag-keyword`, an atom). Compares without regard to case, as mailboxes register it.
+/// A keyword (RFC 3501 `flag-keyword`, an atom). Comparison is case-insensitive, as when mailboxes register it.
 #[derive(Clone, Debug, Encode, Decode)]
 #[cbor(transparent)]
 pub struct Keyword(#[n(0)] String);
@@ -116,7 +116,7 @@ impl Keyword {
     /// Checks that `text` can be a keyword.
     ///
     /// # Errors
-    /// When it is empty, too long, or no atom.
+    /// Fails if `text` is empty, too long, or not an atom.
     pub fn new(text: &str) -> Result<Self, InvalidKeyword> {
         let is_atom = |byte: u8| byte.is_ascii_graphic() && !br#"(){%*"\]"#.contains(&byte);
         if text.is_empty() || text.len() > KEYWORD_BYTES_MAX || !text.bytes().all(is_atom) {
@@ -125,7 +125,7 @@ impl Keyword {
         Ok(Self(text.to_owned()))
     }
 
-    /// As spelled first.
+    /// The original spelling.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -158,14 +158,14 @@ pub struct FlagSet {
 }
 
 impl FlagSet {
-    /// Adds a keyword unless it is there, in whatever case.
+    /// Adds a keyword unless it is already present, ignoring case.
     pub fn add_keyword(&mut self, keyword: Keyword) {
         if !self.keywords.contains(&keyword) {
             self.keywords.push(keyword);
         }
     }
 
-    /// Whether it holds nothing.
+    /// Whether there are no flags and no keywords.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.system.is_empty() && self.keywords.is_empty()

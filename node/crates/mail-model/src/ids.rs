@@ -1,14 +1,14 @@
-//! Identities of the cluster: numbers given once and never again, and random ids of 128 bits.
+//! Cluster identifiers: numbers that are never reused, and random 128-bit ids.
 //!
-//! Invariants: an id never changes its meaning; ids of different things are different types; the text form of a
-//! random id is the usual one with dashes, in lower case, and reads back to the same id.
+//! Invariants: an id never changes its meaning. Ids of different things have different types. The text form of a random id is the
+//! usual dashed form in lower case, and parses back to the same id.
 
 use std::fmt;
 use std::str::FromStr;
 
 use minicbor::{Decode, Encode};
 
-/// Why a text is no random id.
+/// A string that is not a valid random id.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is not an id of 32 hexadecimal digits with dashes (8-4-4-4-12)")]
 pub struct InvalidId {
@@ -64,7 +64,7 @@ number_id! {
     GroupId(u32)
 }
 number_id! {
-    /// A group's copy on one shelf: the NodeId of Raft. Given once by the system group and never again.
+    /// A group's copy on one shelf: the NodeId of Raft. Assigned by the system group and never reused.
     ReplicaId(u64)
 }
 number_id! {
@@ -105,7 +105,7 @@ impl GroupId {
     pub const SYSTEM: Self = Self(0);
 }
 
-/// Where one piece of a body is: the log entry that carried it, in its group.
+/// The location of one piece of a body: the group and log entry that carried it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct BlobId {
     /// The group whose log carried the piece.

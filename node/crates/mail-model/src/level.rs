@@ -1,10 +1,11 @@
-//! Levels: what a cluster does, stores and sends, as one number, whatever programs run.
+//! Levels. A level is one number that fixes a cluster's behavior and its storage and wire formats, whichever releases are
+//! running.
 //!
-//! A program knows all levels up to [`Level::KNOWN`]. The cluster's directory says which of them is allowed, each group says
-//! in its own state which one is in force. `docs/developer/levels.md` has the life of a level.
+//! A release supports all levels up to [`Level::KNOWN`]. The cluster's directory records which level is allowed, and each group
+//! records in its own state which level is active. `docs/developer/levels.md` describes the lifecycle of a level.
 //!
 //! Invariants
-//! - A level never changes once a commit has brought it: the next change takes the next number.
+//! - A level never changes once it is committed. The next change takes the next number.
 //! - Level 0 is what release 66f3db8 does.
 
 use std::fmt;
@@ -16,24 +17,24 @@ use minicbor::{Decode, Encode};
 #[cbor(transparent)]
 pub struct Level(#[n(0)] pub u32);
 
-/// What is known of a level.
+/// The description of a level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LevelInfo {
-    /// The first release that knows it.
+    /// The first release that supports it.
     pub program: &'static str,
-    /// What it changes, for whoever decides to bring it into force. A part of a sentence: "it brings ...".
+    /// What it changes, for the administrator who decides to activate it. Completes the sentence "it brings ...".
     pub brings: &'static str,
 }
 
-/// All levels, at their numbers.
+/// All levels, indexed by number.
 const LEVELS: &[LevelInfo] = &[
     LevelInfo {
         program: "0.1.0",
-        brings: "what clusters have done from the beginning",
+        brings: "the original behaviour of a cluster",
     },
     LevelInfo {
         program: "0.2.0",
-        brings: "nothing that shows: what later releases add builds on it",
+        brings: "no visible change: later levels build on it",
     },
     LevelInfo {
         program: "0.3.0",
@@ -41,17 +42,17 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         program: "0.4.0",
-        brings: "special folders that people choose, deleting in full mailboxes, bounds for each account, a time zone, \
-                 send-as rights, and UTF-8 headers in a form for older mail programs",
+        brings: "user-chosen special folders, deleting in full mailboxes, limits for each account, a time zone, \
+                 send-as rights, and downgraded UTF-8 headers for older mail clients",
     },
     LevelInfo {
         program: "0.5.0",
         brings: "adding and removing nodes, shelves, replicas and groups, holdfast rebalance, cheaper replication, \
-                 room for sent mail in full mailboxes, and bounds for what deleted mail leaves behind",
+                 space for sent mail in full mailboxes, and limits on what deleted mail leaves behind",
     },
     LevelInfo {
         program: "0.6.0",
-        brings: "keys of nodes that the directory knows and that renew themselves, and TLS sessions that resume at any node",
+        brings: "node keys that are stored in the directory and renewed automatically, and TLS sessions that resume at any node",
     },
     LevelInfo {
         program: "0.7.0",
@@ -60,16 +61,16 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         program: "0.8.0",
-        brings: "mail to other sites, with its queue, notices and DKIM keys, and aliases that lead elsewhere",
+        brings: "outbound mail, with its queue, bounces and DKIM keys, and aliases with external targets",
     },
     LevelInfo {
         program: "0.9.0",
-        brings: "checks and filters for mail that comes in, allow and deny lists, delivery to Junk, \
+        brings: "checks and filters for inbound mail, allow and deny lists, delivery to Junk, \
                  and CONDSTORE and QRESYNC for IMAP",
     },
     LevelInfo {
         program: "0.10.0",
-        brings: "holdfast mailbox undelete, app passwords, log-in by SCRAM, and METADATA for IMAP",
+        brings: "holdfast mailbox undelete, app passwords, SCRAM login, and METADATA for IMAP",
     },
     LevelInfo {
         program: "0.11.0",
@@ -83,62 +84,64 @@ const LEVELS: &[LevelInfo] = &[
 ];
 
 impl Level {
-    /// The level that a group has before it has taken up another.
+    /// The initial level of a group.
     pub const FIRST: Self = Self(0);
 
-    /// From this level on the directory remembers that an administrator has accepted the risk of a drain.
+    /// From this level on, the directory records that an administrator has accepted the risk of a drain.
     pub const RISKY_DRAINS: Self = Self(2);
 
-    /// From this level on mail groups follow the present rules for special folders, subscriptions, quota and the size of an
-    /// account, and mark messages that have a downgraded form.
-    /// The directory keeps a time zone, a policy for the `From` field, and send-as rights.
+    /// From this level on, mail groups follow the current rules for special folders, subscriptions, quota and account size, and
+    /// mark messages that have a downgraded form. The directory stores a time zone, a policy for the `From` field, and send-as
+    /// rights.
     pub const ACCOUNT_RULES: Self = Self(3);
 
-    /// From this level on a full account takes sent mail within an allowance, and what deleted mail leaves behind is bounded.
+    /// From this level on, a full account accepts a limited amount of sent mail, and the data left behind by deleted mail is
+    /// bounded.
     pub const BOUNDED_REMAINS: Self = Self(4);
 
-    /// From this level on groups share confirmations of reads and roll calls, and an APPEND can take `\Recent` itself.
+    /// From this level on, groups share read confirmations and roll calls, and an APPEND can claim `\Recent` itself.
     pub const SHARED_FRAMES: Self = Self(4);
 
-    /// From this level on commands change the nodes, shelves, seats and groups of a cluster, and steer its balance.
+    /// From this level on, commands can change the nodes, shelves, seats and groups of a cluster, and control its rebalancing.
     pub const GROWTH: Self = Self(4);
 
-    /// From this level on the directory knows the keys of each node, and keeps secrets that are sealed to them.
+    /// From this level on, the directory stores the keys of each node, and secrets that are sealed to them.
     pub const NODE_KEYS: Self = Self(5);
 
-    /// From this level on the directory keeps public and floating addresses, certificates and their orders, and announcements.
+    /// From this level on, the directory stores public and floating addresses, certificates and their orders, and announcements.
     pub const ONE_NAME: Self = Self(6);
 
-    /// From this level on mail groups queue mail for other sites. The directory keeps DKIM keys, and aliases may lead elsewhere.
+    /// From this level on, mail groups queue outbound mail. The directory stores DKIM keys, and aliases may have external
+    /// targets.
     pub const MAIL_OUT: Self = Self(7);
 
-    /// From this level on a delivery may go to Junk, and a STORE may have a condition. The directory keeps allow and deny lists.
+    /// From this level on, a delivery may go to Junk, and a STORE may be conditional. The directory stores allow and deny lists.
     pub const SCREENING: Self = Self(8);
 
-    /// From this level on mail groups keep what mail programs store with an account or a mailbox (RFC 5464).
+    /// From this level on, mail groups store the metadata that mail clients attach to an account or a mailbox (RFC 5464).
     pub const METADATA: Self = Self(9);
 
-    /// From this level on the directory keeps app passwords.
+    /// From this level on, the directory stores app passwords.
     pub const APP_PASSWORDS: Self = Self(9);
 
-    /// From this level on mail groups keep expunged messages and removed folders, so that they can be brought back.
+    /// From this level on, mail groups retain expunged messages and removed folders, so that they can be restored.
     pub const UNDELETE: Self = Self(9);
 
-    /// From this level on the directory says where backups go, and groups keep their log until it is archived.
+    /// From this level on, the directory records where backups go, and groups retain their log until it is archived.
     pub const BACKUP: Self = Self(10);
 
-    /// From this level on mail groups keep undeliverable forwarded mail and the senders behind short SRS addresses. The directory
-    /// keeps the case of addresses elsewhere, and says through which accounts mail is forwarded.
+    /// From this level on, mail groups retain undeliverable forwarded mail and the original senders of short SRS addresses. The
+    /// directory preserves the case of external addresses, and reports through which accounts mail is forwarded.
     pub const FORWARDING: Self = Self(11);
 
     /// From this level on the name of a mailbox may contain `%` and `*`.
     pub const WILDCARD_NAMES: Self = Self(11);
 
-    /// The highest level that this program knows.
+    /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
     pub const KNOWN: Self = Self(LEVELS.len() as u32 - 1);
 
-    /// What is known of it, unless it is newer than this program.
+    /// The description of the level. `None` if it is newer than this release.
     #[must_use]
     pub fn info(self) -> Option<&'static LevelInfo> {
         LEVELS.get(usize::try_from(self.0).ok()?)
@@ -150,7 +153,7 @@ impl Level {
         Self(self.0.saturating_add(1))
     }
 
-    /// Whether it is the first one, which is stored and sent by leaving it out.
+    /// Whether this is the first level, which is omitted when stored or sent.
     #[must_use]
     pub fn is_first(&self) -> bool {
         *self == Self::FIRST
@@ -163,7 +166,7 @@ impl fmt::Display for Level {
     }
 }
 
-/// A level with the release that it needs, so that an older program can name what has to be installed.
+/// A level with the release that it requires, so that an older release can report which one to install.
 ///
 /// Ordered by the level.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
@@ -171,13 +174,13 @@ pub struct LevelMark {
     /// The level.
     #[n(0)]
     pub level: Level,
-    /// The first release that knows it; empty for the first level.
+    /// The first release that supports it. Empty for the first level.
     #[n(1)]
     pub program: String,
 }
 
 impl LevelMark {
-    /// The mark of a level that this program knows; of any other without a release.
+    /// Creates the mark for `level`. The release is empty if this release does not know the level.
     #[must_use]
     pub fn of(level: Level) -> Self {
         let program = level.info().filter(|_| !level.is_first());

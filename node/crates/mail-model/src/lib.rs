@@ -1,5 +1,5 @@
-//! Ids and value types that every other crate speaks in. A value that exists is legal; nothing here does I/O, knows
-//! a database, a socket or a clock.
+//! Ids and value types that all other crates share. Values are validated on construction. Nothing here does I/O or uses a
+//! database, a socket or a clock.
 
 mod address;
 mod dsn;

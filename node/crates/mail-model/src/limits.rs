@@ -1,22 +1,22 @@
-//! Every bound of the values that all crates speak in, in one place; and what a bound looks like when it is shown.
+//! All limits on the shared value types, and the code that displays any crate's limits.
 //!
 //! Invariants
-//! - Name, value and explanation of a [`Limit`] are those of the constant itself: the value is the compiler's, the
-//!   explanation is read from the source, so that none of them can drift from what holds.
-//! - Each `limits.rs` of the house ends with [`limits_table!`]; the test `tidy` sees that it names every constant.
+//! - The name, value and explanation of a [`Limit`] come from the constant itself. The compiler supplies the value and the
+//!   explanation is read from the source, so none of them can drift from the code.
+//! - Each `limits.rs` in the workspace ends with [`limits_table!`]. The test `tidy` checks that it lists every constant.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-/// Longest local part in octets. RFC 5321 4.5.3.1.1 asks for 64 at least; those with a detail are longer, such as the ones by which
-/// lists and trackers know their mail again.
+/// Longest local part in octets. RFC 5321 4.5.3.1.1 asks for at least 64. Addresses with a detail are longer, such as those that
+/// mailing lists and issue trackers use to recognize their own mail.
 pub const LOCAL_BYTES_MAX: usize = 256;
 /// Longest domain in octets (RFC 5321 4.5.3.1.2).
 pub const DOMAIN_BYTES_MAX: usize = 255;
 
 /// Longest name of a mailbox in octets of UTF-8.
 pub const NAME_BYTES_MAX: usize = 1_000;
-/// Most leaves in the name of a mailbox.
+/// Maximum hierarchy levels in a mailbox name.
 pub const DEPTH_MAX: usize = 32;
 
 /// Longest keyword in octets.
@@ -26,34 +26,34 @@ pub const KEYWORD_BYTES_MAX: usize = 128;
 pub const ENTRY_NAME_BYTES_MAX: usize = 256;
 /// Largest value of a metadata entry in octets.
 pub const ENTRY_VALUE_BYTES_MAX: usize = 128 << 10;
-/// Metadata entries of one mailbox, and those that an account has for the server. One command may name as many.
+/// Metadata entries per mailbox, and server entries per account. Also the most that one command may name.
 pub const ENTRIES_PER_MAILBOX: usize = 1_000;
 
-/// Longest name or password of a log-in, in octets; RFC 4616 asks for at least 255.
+/// Longest login name or password, in octets. RFC 4616 asks for at least 255.
 pub const SASL_TEXT_BYTES_MAX: usize = 1_024;
 
-/// Largest message in bytes: the most that the store can take, and so the most that a cluster file may allow.
+/// Largest message in bytes that the store supports, and so the highest limit that a cluster file may set.
 pub const MESSAGE_BYTES_MAX: u64 = 256 << 20;
 
-/// One bound, as it is shown to an administrator.
+/// One limit, as it is shown to an administrator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limit {
-    /// The part of the house that holds to it, such as `smtp-wire`.
+    /// The component that enforces it, such as `smtp-wire`.
     pub part: &'static str,
     /// The constant, such as `RECIPIENTS_MAX`.
     pub name: String,
-    /// How much.
+    /// The value.
     pub value: u64,
-    /// Of what: `bytes`, `KiB`, `ms`, `days`, or `count` for what is counted.
+    /// The unit: `bytes`, `KiB`, `ms`, `days`, or `count`.
     pub unit: &'static str,
     /// What it bounds and protects, from the constant's documentation.
     pub protects: String,
 }
 
-/// What a constant of a `limits.rs` can be.
+/// A type that a constant in a `limits.rs` can have.
 pub trait Bound {
-    /// Its numbers, each with what tells it from the others of the same constant, and with its unit unless that shows in
-    /// the constant's name.
+    /// Returns the constant's numbers. Each has a suffix that distinguishes it from the others, and a unit unless the constant's
+    /// name implies it.
     fn numbers(&self) -> Vec<(&'static str, u64, Option<&'static str>)>;
 }
 
@@ -61,7 +61,7 @@ macro_rules! bound_of_number {
     ($($number:ty),*) => {$(
         impl Bound for $number {
             fn numbers(&self) -> Vec<(&'static str, u64, Option<&'static str>)> {
-                // No bound is negative or beyond 64 bits; one that were would show as such.
+                // No limit is negative or exceeds 64 bits. Such a value would be shown as `u64::MAX`.
                 vec![("", u64::try_from(*self).unwrap_or(u64::MAX), None)]
             }
         }
@@ -81,7 +81,7 @@ impl Bound for RangeInclusive<u64> {
     }
 }
 
-/// Shows one constant whose documentation is in `source`, the text of its `limits.rs`.
+/// Builds the rows for one constant. `source` is the text of its `limits.rs`, which has its documentation.
 #[must_use]
 pub fn shown(part: &'static str, source: &str, name: &str, bound: &dyn Bound) -> Vec<Limit> {
     let protects = documentation(source, name);
@@ -98,7 +98,7 @@ pub fn shown(part: &'static str, source: &str, name: &str, bound: &dyn Bound) ->
     bound.numbers().into_iter().map(number).collect()
 }
 
-/// The unit that a name tells (STYLE: units stand in names).
+/// The unit that a constant's name implies (STYLE: names include their units).
 fn unit_in(name: &str) -> &'static str {
     let is = |words: &[&str]| {
         let mut parts = name.split(['_', '.']);
@@ -113,7 +113,7 @@ fn unit_in(name: &str) -> &'static str {
     }
 }
 
-/// What stands above a constant in `source`, as one line of plain text. "See" another constant is what that one says.
+/// Returns the doc comment of a constant in `source` as one line of plain text. Follows a "See" reference to another constant.
 fn documentation(source: &str, name: &str) -> String {
     let mut lines: Vec<&str> = Vec::new();
     for line in source.lines() {
@@ -139,7 +139,7 @@ fn documentation(source: &str, name: &str) -> String {
     String::new()
 }
 
-/// Leaves out "(DESIGN D1)": an administrator does not have that paper.
+/// Removes references such as "(DESIGN D1)", because administrators do not have that document.
 fn without_references(text: &str) -> String {
     let mut parts = text.split(" (DESIGN ");
     let first = parts.next().unwrap_or_default();
@@ -147,12 +147,12 @@ fn without_references(text: &str) -> String {
     std::iter::once(first).chain(others).collect()
 }
 
-/// Ends a `limits.rs`: names the part of the house, then every constant above that others can see. Makes `table()`, which
-/// shows them.
+/// Goes at the end of a `limits.rs`. Takes the component name and every non-private constant, and defines `table()`, which lists
+/// them.
 #[macro_export]
 macro_rules! limits_table {
     ($part:literal: $($name:ident),+ $(,)?) => {
-        /// Every bound of this module, to be shown.
+        /// Returns all limits of this module, for display.
         #[must_use]
         pub fn table() -> ::std::vec::Vec<$crate::limits::Limit> {
             let source = include_str!("limits.rs");

@@ -1,10 +1,10 @@
 //! Names of mailboxes (DESIGN M6): paths of UTF-8 leaves in NFC, separated by `/`.
 //!
 //! Invariants
-//! - `INBOX` is spelled so, as the first leaf, however it came; every other leaf is case-sensitive.
+//! - `INBOX` as the first leaf is normalized to upper case. Every other leaf is case-sensitive.
 //! - No leaf is empty, and none has a control character.
 //!
-//! Must not know: modified UTF-7, which is a matter of the wire.
+//! Must not know: modified UTF-7, which belongs to the wire protocol.
 
 use std::fmt;
 
@@ -13,14 +13,14 @@ use unicode_normalization::UnicodeNormalization;
 
 use crate::limits::{DEPTH_MAX, NAME_BYTES_MAX};
 
-/// Between leaves.
+/// The hierarchy separator.
 pub const SEPARATOR: char = '/';
 
 const INBOX: &str = "INBOX";
-/// What a namespace begins with (RFC 3501 5.1.2): kept for what other accounts may share one day.
+/// The namespace prefix (RFC 3501 5.1.2). Reserved for mailboxes that other accounts may share in the future.
 const NAMESPACE: char = '#';
 
-/// Why a text cannot name a mailbox.
+/// Why a string is not a valid mailbox name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidName {
     /// Nothing between two separators, or nothing at all.
@@ -35,12 +35,12 @@ pub enum InvalidName {
     /// Over [`DEPTH_MAX`].
     #[error("a mailbox name has at most {DEPTH_MAX} parts")]
     TooDeep,
-    /// The namespaces of others.
+    /// The name begins with the reserved namespace prefix.
     #[error("names that begin with # are reserved")]
     Reserved,
 }
 
-/// A legal name of a mailbox.
+/// A valid mailbox name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(transparent)]
 pub struct MailboxName(#[n(0)] String);
@@ -49,7 +49,7 @@ impl MailboxName {
     /// Reads a name, normalising it. A separator at its end is dropped, as CREATE allows (RFC 3501 6.3.3).
     ///
     /// # Errors
-    /// When it cannot name a mailbox.
+    /// Fails if `text` is not a valid mailbox name.
     pub fn new(text: &str) -> Result<Self, InvalidName> {
         let text = text.strip_suffix(SEPARATOR).unwrap_or(text);
         if text.len() > NAME_BYTES_MAX {
@@ -93,7 +93,7 @@ impl MailboxName {
         self.0 == INBOX
     }
 
-    /// Whether it contains `%` or `*`. Groups take such names from [`crate::Level::WILDCARD_NAMES`] on.
+    /// Whether it contains `%` or `*`. Groups accept such names from [`crate::Level::WILDCARD_NAMES`] on.
     #[must_use]
     pub fn has_wildcards(&self) -> bool {
         self.0.contains(['%', '*'])
@@ -125,12 +125,12 @@ impl MailboxName {
     /// The name of a mailbox below this one.
     ///
     /// # Errors
-    /// When the whole cannot name a mailbox.
+    /// Fails if the joined name is invalid.
     pub fn join(&self, leaf: &str) -> Result<Self, InvalidName> {
         Self::new(&format!("{}{SEPARATOR}{leaf}", self.0))
     }
 
-    /// Whether it lies below `other`, at any depth.
+    /// Whether it is a descendant of `other`, at any depth.
     #[must_use]
     pub fn is_below(&self, other: &Self) -> bool {
         self.0
@@ -145,7 +145,7 @@ impl fmt::Display for MailboxName {
     }
 }
 
-/// What a mailbox is for (RFC 6154).
+/// The special use of a mailbox (RFC 6154).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(index_only)]
 pub enum SpecialUse {
@@ -188,7 +188,7 @@ impl SpecialUse {
         self.attribute().trim_start_matches('\\')
     }
 
-    /// The use of a name such as `\Sent`, in any case.
+    /// Looks up a use by an attribute such as `\Sent`, ignoring case.
     #[must_use]
     pub fn by_attribute(name: &str) -> Option<Self> {
         Self::ALL

@@ -1,6 +1,6 @@
 //! Numbers and ids of messages and mailboxes as the mail protocols show them (RFC 3501 2.3, RFC 7162, RFC 8474).
 //!
-//! Invariants: a [`Uid`], [`SeqNum`] or [`UidValidity`] that exists is not zero; a [`ModSeq`] fits into 63 bits.
+//! Invariants: a [`Uid`], [`SeqNum`] or [`UidValidity`] is never zero. A [`ModSeq`] fits in 63 bits.
 
 use std::fmt;
 use std::num::NonZeroU32;
@@ -51,7 +51,7 @@ macro_rules! nonzero_number {
 }
 
 nonzero_number! {
-    /// Unique identifier of a message in its mailbox; never given twice under one UIDVALIDITY (RFC 3501 2.3.1.1).
+    /// Unique identifier of a message in its mailbox. Never reused under one UIDVALIDITY (RFC 3501 2.3.1.1).
     Uid
 }
 nonzero_number! {
@@ -59,11 +59,11 @@ nonzero_number! {
     SeqNum
 }
 nonzero_number! {
-    /// Says whether UIDs of earlier sessions still hold; strictly rising within an account (DESIGN M5).
+    /// Shows whether UIDs from earlier sessions are still valid. Strictly increasing within an account (DESIGN M5).
     UidValidity
 }
 
-/// One step of an account's only counter of changes (RFC 7162, DESIGN M3). Zero means before every change.
+/// A value of the account-wide change counter (RFC 7162, DESIGN M3). Zero precedes every change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(transparent)]
 pub struct ModSeq(#[n(0)] pub u64);
@@ -103,7 +103,7 @@ macro_rules! object_id {
 }
 
 object_id! {
-    /// EMAILID: names the content of a message; COPY and MOVE share it (DESIGN M7).
+    /// EMAILID: identifies the content of a message. COPY and MOVE preserve it (DESIGN M7).
     EmailId, "M"
 }
 object_id! {
@@ -111,7 +111,7 @@ object_id! {
     ThreadId, "T"
 }
 
-/// When a message was received, as INTERNALDATE shows it. May lie before 1970.
+/// When a message was received, as INTERNALDATE shows it. May be before 1970.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Encode, Decode)]
 pub struct InternalDate {
     /// Seconds since 1970, UTC.

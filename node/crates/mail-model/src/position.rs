@@ -1,4 +1,4 @@
-//! Places in the history of a group, as replication, the directory and archives name them.
+//! Positions in the log of a group, as used by replication, the directory and archives.
 
 use std::fmt;
 
@@ -6,18 +6,19 @@ use minicbor::{Decode, Encode};
 
 use crate::ids::{LogIndex, ReplicaId};
 
-/// Names one log entry for ever. Two logs that have the same entry are equal up to it.
+/// Permanently identifies one log entry. Two logs that have the same entry are identical up to it.
 ///
-/// Of two committed entries the later one is greater. So is every entry after a recovery, also if its index is lower.
+/// Of two committed entries, the later one compares greater. Every entry after a recovery also compares greater, even if its
+/// index is lower.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct EntryId {
     /// The Raft term in which it was written.
     #[n(0)]
     pub term: u64,
-    /// The replica that led then.
+    /// The leader that wrote it.
     #[n(1)]
     pub leader: ReplicaId,
-    /// Its place in the log.
+    /// Its index in the log.
     #[n(2)]
     pub index: LogIndex,
 }

@@ -1,31 +1,31 @@
-//! Who decides in a group, also while it changes its members.
+//! The quorum of a group, including during membership changes.
 
-/// Whether a replica votes among the old voters of its group, and among the new ones. They are the same except while a change of
-/// members is under way, when a decision needs a majority of both (joint consensus, Raft paper section 6).
+/// Whether a replica is a voter in the old and in the new configuration of its group. The two differ only during a membership
+/// change, when a quorum needs a majority of both (joint consensus, Raft paper section 6).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Votes {
-    /// Among the old ones.
+    /// It is a voter in the old configuration.
     pub old: bool,
-    /// Among the new ones.
+    /// It is a voter in the new configuration.
     pub new: bool,
 }
 
 impl Votes {
-    /// Of a learner.
+    /// A learner.
     pub const NONE: Self = Self { old: false, new: false };
-    /// Of a voter that stays.
+    /// A voter in both configurations.
     pub const BOTH: Self = Self { old: true, new: true };
 
-    /// Whether it is asked for its vote.
+    /// Whether it is a voter in either configuration.
     #[must_use]
     pub fn any(self) -> bool {
         self.old || self.new
     }
 }
 
-/// Whether the members of a group for which the second is true can decide without the others.
+/// Whether the members whose flag is true form a quorum. `members` lists the whole group.
 pub fn is_majority(members: impl IntoIterator<Item = (Votes, bool)>) -> bool {
-    // By how many more agree than not, among the old voters and among the new ones.
+    // Yes votes minus no votes, in the old and in the new configuration.
     let mut margins = [0_isize; 2];
     for (votes, agrees) in members {
         let weight = if agrees { 1 } else { -1 };
@@ -53,7 +53,7 @@ mod tests {
     #[test]
     fn while_members_change_the_old_and_the_new_ones_decide_together() {
         let new = Votes { old: false, new: true };
-        // From two to three: both of the old ones are needed.
+        // Growing from two voters to three: both old voters are needed.
         let members = |first, second, third| [(Votes::BOTH, first), (Votes::BOTH, second), (new, third)];
         assert!(is_majority(members(true, true, false)));
         assert!(!is_majority(members(true, false, true)));

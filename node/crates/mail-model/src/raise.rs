@@ -1,26 +1,26 @@
-//! Whether a cluster may go on to its next level. The directory decides by this rule, and so does whoever plays a directory.
+//! The rule for raising a cluster to its next level. The directory and its stand-ins all use it.
 
 use crate::{GroupId, Level, NodeId};
 
-/// Why a cluster stays at its level.
+/// Why a cluster's level cannot be raised.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotRaised {
-    /// Levels come one after the other, and the wanted one is not the next.
+    /// Levels cannot be skipped, and the requested one is not the next.
     NotTheNext,
-    /// Some are not ready for it. One of the lists has an entry at least.
+    /// Some nodes or groups are not ready. At least one of the lists is non-empty.
     HeldBack {
-        /// Nodes whose programs do not know the level, or have not said so.
+        /// Nodes that do not support the level, or have not reported that they do.
         nodes: Vec<NodeId>,
-        /// Groups that have not taken up the present level yet.
+        /// Groups that have not activated the current level yet.
         groups: Vec<GroupId>,
     },
 }
 
-/// Whether a cluster at the level `cluster` may be raised to the level `to`. `nodes` are all its nodes, each with the highest level
-/// that it has said to know, `groups` all its groups, each with the level that is in force there.
+/// Checks whether a cluster at level `cluster` may be raised to level `to`. `nodes` lists all its nodes, each with the highest
+/// level that it has reported to support. `groups` lists all its groups, each with its active level.
 ///
 /// # Errors
-/// What stands in the way: all of it.
+/// Returns everything that blocks the change.
 pub fn may_raise(
     cluster: Level,
     nodes: impl Iterator<Item = (NodeId, Option<Level>)>,

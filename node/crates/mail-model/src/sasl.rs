@@ -1,8 +1,8 @@
-//! What clients send to log in with a password: SASL PLAIN (RFC 4616) and LOGIN, read from bytes already freed of
-//! base64. Shared by the wire machines, which own lines, base64 and cancelling.
+//! Parses password logins, SASL PLAIN (RFC 4616) and LOGIN, from bytes that are already base64-decoded. Shared by the wire state
+//! machines, which handle lines, base64 and cancellation.
 //!
-//! Invariants: a [`Secret`] never shows itself in a trace; names and passwords that exist are not empty, hold no NUL
-//! and came in at most [`SASL_TEXT_BYTES_MAX`] octets.
+//! Invariants: a [`Secret`] never appears in a trace. Parsed names and passwords are not empty, contain no NUL, and had at most
+//! [`SASL_TEXT_BYTES_MAX`] octets on the wire.
 //!
 //! Must not know: which password is right, and who may act for whom.
 
@@ -25,7 +25,7 @@ pub enum SaslError {
     /// Over [`SASL_TEXT_BYTES_MAX`].
     #[error("a name or password has at most {SASL_TEXT_BYTES_MAX} octets")]
     TooLong,
-    /// A LOGIN exchange that is over was answered again.
+    /// A response was given after the LOGIN exchange had ended.
     #[error("the exchange is over")]
     Over,
 }
@@ -41,7 +41,7 @@ impl Secret {
         Self(text)
     }
 
-    /// The text, for the one place that checks it.
+    /// Returns the secret text, for the one caller that checks it.
     #[must_use]
     pub fn expose(&self) -> &str {
         &self.0
@@ -54,14 +54,14 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// What a password log-in says, whichever way it came.
+/// The credentials of a password login, from any mechanism.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlainCredentials {
-    /// Whom to act as; empty for the one who logs in.
+    /// The identity to act as. Empty means the same as `authcid`.
     pub authzid: String,
-    /// Who logs in.
+    /// The user name.
     pub authcid: String,
-    /// With which password.
+    /// The password.
     pub password: Secret,
 }
 
@@ -100,23 +100,23 @@ fn text(bytes: &[u8]) -> Result<String, SaslError> {
     Ok(login_text(bytes).into_owned())
 }
 
-/// A name or password as a client sent it: in UTF-8, or else in Windows-1252, which includes Latin-1, as older programs do.
+/// Decodes a name or password as UTF-8, or else as Windows-1252 (a superset of Latin-1), which older clients send.
 #[must_use]
 pub fn login_text(bytes: &[u8]) -> Cow<'_, str> {
     std::str::from_utf8(bytes).map_or_else(|_| WINDOWS_1252.decode_without_bom_handling(bytes).0, Cow::Borrowed)
 }
 
-/// What follows an answer in LOGIN.
+/// The next step after a response in LOGIN.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LoginStep {
     /// Send [`LoginExchange::challenge`] and wait for the next answer.
     Challenge,
-    /// Both answers are there.
+    /// Both responses have been received.
     Done(PlainCredentials),
 }
 
-/// The mechanism LOGIN (draft-murchison-sasl-login): a name, then a password, each after a challenge. A name that
-/// comes as initial response is answered before any challenge is sent.
+/// The LOGIN mechanism (draft-murchison-sasl-login): a name, then a password, each after a challenge. A name sent as the initial
+/// response is processed before any challenge is sent.
 #[derive(Clone, Debug, Default)]
 pub struct LoginExchange {
     state: LoginState,
@@ -152,7 +152,7 @@ impl LoginExchange {
     /// Takes the client's next answer.
     ///
     /// # Errors
-    /// When it is empty, too long, has a NUL, is not UTF-8, or the exchange is over; it is over then in any case.
+    /// Fails if the response is empty, too long or has a NUL, or if the exchange has ended. Any failure ends the exchange.
     pub fn answer(&mut self, response: &[u8]) -> Result<LoginStep, SaslError> {
         match std::mem::replace(&mut self.state, LoginState::Over) {
             LoginState::Name => {

@@ -1,4 +1,4 @@
-//! Command lines, read into commands (RFC 1939 5 to 7, RFC 2449, RFC 2595, RFC 5034).
+//! Parses command lines (RFC 1939 5 to 7, RFC 2449, RFC 2595, RFC 5034).
 //!
 //! Must not know: whether a command is allowed now.
 
@@ -28,12 +28,12 @@ pub(crate) enum Command {
     Quit,
 }
 
-/// Why a line is no command.
+/// Why a line is not a valid command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BadCommand {
     Unknown,
     ControlCharacter,
-    /// Shown with how it should look.
+    /// Invalid arguments. Holds the usage text for the reply.
     Usage(&'static str),
     Base64,
 }
@@ -79,7 +79,7 @@ fn alone(command: Command, words: &[&str], usage: &'static str) -> Result<Comman
     }
 }
 
-/// A number in decimal digits alone. One that is too large for any maildrop becomes the largest, which is in none.
+/// Parses a number of decimal digits only. Overflow saturates to `u64::MAX`, which no maildrop has as a message number.
 fn number(word: &str) -> Option<u64> {
     let is_number = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then(|| word.parse().unwrap_or(u64::MAX))

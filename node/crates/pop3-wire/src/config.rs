@@ -1,14 +1,14 @@
-//! What differs between one listener and another.
+//! Per-listener settings.
 
 pub use line_wire::{AuthPolicy, Tls};
 
-/// What one connection begins with.
+/// The initial settings of a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
     /// The name of this server, for the greeting: printable ASCII.
     pub host: String,
-    /// TLS at the beginning.
+    /// The initial TLS state.
     pub tls: Tls,
-    /// USER and AUTH.
+    /// When USER and AUTH are offered.
     pub passwords: AuthPolicy,
 }

@@ -1,8 +1,8 @@
-//! The form in which POP3 sends a message (DESIGN M10): every CR LF, bare CR and bare LF is one CR LF, and the message
-//! ends with one. NUL and all other bytes pass.
+//! The form in which POP3 sends a message (DESIGN M10). Every CR LF, bare CR and bare LF becomes one CR LF, and the message ends
+//! with one. NUL and all other bytes pass unchanged.
 //!
-//! Invariants: what the counter counts and what is sent come from one transformation; both are the same over any
-//! chunking. An empty message stays empty.
+//! Invariants: the size count and the sent bytes come from the same transformation. Neither depends on chunking. An empty message
+//! stays empty.
 
 /// One piece of a message in its CRLF form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,10 +13,10 @@ pub(crate) enum Piece<'a> {
     LineEnd,
 }
 
-/// The transformation itself.
+/// Converts a streamed message to its CRLF form.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CrlfForm {
-    /// The last byte was a CR, whose line end has been passed on; an LF now adds nothing.
+    /// The last byte was a CR, whose line ending has been emitted. An LF that follows is skipped.
     is_after_cr: bool,
     /// There was text since the last line end.
     is_line_open: bool,
@@ -54,7 +54,7 @@ impl CrlfForm {
 /// Counts the octets of a message as LIST and STAT show them and RETR sends them, stuffed dots not counted
 /// (RFC 1939 11).
 ///
-/// A prefix that ends with CR LF and the body behind it may be counted apart and added up.
+/// A prefix that ends with CR LF and the body after it may be counted separately and summed.
 #[derive(Clone, Debug, Default)]
 pub struct CrlfSize {
     form: CrlfForm,
@@ -62,13 +62,13 @@ pub struct CrlfSize {
 }
 
 impl CrlfSize {
-    /// A message of which nothing is known yet.
+    /// Creates a counter at zero.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Takes the next bytes of the message, cut anywhere.
+    /// Consumes the next chunk of the message.
     pub fn push(&mut self, bytes: &[u8]) {
         let octets = &mut self.octets;
         self.form.push(bytes, |piece| {

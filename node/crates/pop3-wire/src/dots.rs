@@ -1,10 +1,10 @@
-//! A message as the body of a multi-line reply (RFC 1939 3): CRLF form, dots stuffed, cut short for TOP.
+//! Encodes a message as the body of a multi-line reply (RFC 1939 3): CRLF form, dot-stuffed, and truncated for TOP.
 
 use bytes::{BufMut, BytesMut};
 
 use crate::crlf::{CrlfForm, Piece};
 
-/// Encodes one message while it streams by.
+/// A streaming encoder of one message.
 #[derive(Clone, Debug)]
 pub(crate) struct DotEncoder {
     form: CrlfForm,
@@ -18,7 +18,7 @@ pub(crate) struct DotEncoder {
 enum Cut {
     /// At its end.
     Never,
-    /// This many lines behind the empty line that ends the header, which has not come yet.
+    /// This many lines after the empty line that ends the header. That line has not been seen yet.
     AfterHeader(u64),
     /// After this many lines.
     After(u64),
@@ -97,13 +97,13 @@ impl DotEncoder {
 pub struct TopEnd(DotEncoder);
 
 impl TopEnd {
-    /// For TOP with so many lines of the body.
+    /// Creates a scanner for TOP with `lines` lines of the body.
     #[must_use]
     pub fn new(lines: u64) -> Self {
         Self(DotEncoder::top(lines))
     }
 
-    /// Takes the next bytes of the message. Returns whether TOP needs none after them.
+    /// Consumes the next bytes of the message. Returns true if TOP needs no more.
     pub fn is_in(&mut self, bytes: &[u8]) -> bool {
         !self.0.push(bytes, &mut BytesMut::new())
     }

@@ -1,55 +1,54 @@
-//! What the machine tells and asks the session.
+//! The notifications and questions from the state machine to the session.
 
 use line_wire::SaslStep;
 use mail_model::PlainCredentials;
 
 /// One step of a connection, in the order of the client's commands.
 ///
-/// Those marked *question* wait for an answer; any but [`Quit`](Event::Quit) and [`Closed`](Event::Closed) can be
-/// answered by [`refuse`](crate::Server::refuse). Until then nothing further happens, and input waits. A session that
-/// does not know whether something has happened answers with [`hang_up`](crate::Server::hang_up) (DESIGN P6).
+/// Events marked *question* need an answer, and input is not processed until it is given. Any event except [`Quit`](Event::Quit)
+/// and [`Closed`](Event::Closed) can be answered with [`refuse`](crate::Server::refuse). If the outcome of an operation is
+/// unknown, the session answers with [`hang_up`](crate::Server::hang_up) (DESIGN P6).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
-    /// *Question*: do USER and PASS hold, and can the maildrop be locked?
-    /// [`log_in`](crate::Server::log_in) says yes.
+    /// *Question*: are USER and PASS valid, and can the maildrop be locked? Accept with [`log_in`](crate::Server::log_in).
     Auth(PlainCredentials),
     /// *Question*: the same for a step of AUTH. [`challenge`](crate::Machine::challenge) and
     /// [`reject_response`](crate::Machine::reject_response) answer it, too.
     Sasl(SaslStep),
-    /// *Question*: the message at `index` of the maildrop, from 0, is to be sent, for TOP its first `lines` lines.
-    /// [`begin_message`](crate::Server::begin_message) says yes.
+    /// *Question*: send the message at the zero-based `index` of the maildrop, or for TOP its first `lines` lines. Accept with
+    /// [`begin_message`](crate::Server::begin_message).
     Retrieve {
-        /// As the maildrop was filled.
+        /// The index, in the order in which the maildrop was filled.
         index: usize,
         /// Lines of the body, for TOP.
         lines: Option<u64>,
     },
-    /// *Question*: the messages at these indexes, ascending, are to be deleted in one command.
-    /// [`committed`](crate::Server::committed) says that they are, durably. A [`Quit`](Event::Quit) follows.
+    /// *Question*: delete the messages at these ascending indexes, in one command. Call [`committed`](crate::Server::committed)
+    /// once the deletion is durable. A [`Quit`](Event::Quit) follows.
     Commit(Vec<usize>),
-    /// *Question*: can TLS be started? After [`accept_tls`](crate::Server::accept_tls) the output is sent, whatever
-    /// the session itself has read ahead in clear text is thrown away, TLS is negotiated, and
-    /// [`tls_started`](crate::Machine::tls_started) is called; if it fails, the connection is closed.
+    /// *Question*: can TLS be started? After [`accept_tls`](crate::Server::accept_tls), the session sends the output, discards
+    /// any clear text that it has read ahead, negotiates TLS, and calls [`tls_started`](crate::Machine::tls_started). If the
+    /// handshake fails, it closes the connection.
     StartTls,
-    /// The client is done. The output is sent and the connection closed; the lock is released.
+    /// The client has quit. The session sends the output, closes the connection and releases the lock.
     Quit,
-    /// The machine is done with the client, no message is deleted. The output is sent and the connection closed; the
-    /// lock is released.
+    /// The state machine ends the connection without deleting any message. The session sends the output, closes the connection
+    /// and releases the lock.
     Closed(CloseReason),
 }
 
 /// Why the machine ended a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CloseReason {
-    /// Too many malformed, misplaced or unknown commands.
+    /// Too many malformed, out-of-sequence or unknown commands.
     TooManyErrors,
-    /// Too many failed log-ins.
+    /// Too many failed logins.
     TooManyAuthFailures,
     /// The client was silent for too long.
     TimedOut,
-    /// The node shuts down.
+    /// The node is shutting down.
     ShuttingDown,
-    /// Whoever logged in may do so no more.
+    /// The authenticated user is no longer allowed to log in.
     LockedOut,
     /// The session hung up.
     BySession,

@@ -1,12 +1,12 @@
-//! POP3 (RFC 1939) as a server speaks it: bytes in, events and replies out. It owns grammar, states and limits, does
-//! no I/O, reads no clock, and never holds a whole message.
+//! The server side of POP3 (RFC 1939): bytes in, events and replies out. It implements the grammar, states and limits. It does no
+//! I/O, reads no clock, and never buffers a whole message.
 //!
 //! Extensions: CAPA, RESP-CODES, PIPELINING and EXPIRE NEVER (RFC 2449), STLS (RFC 2595), AUTH (RFC 5034),
 //! AUTH-RESP-CODE (RFC 3206). APOP and UTF8 are not offered.
 //!
-//! A session drives a [`Server`] as any [`Machine`], and answers its questions.
+//! A session drives a [`Server`] like any other [`Machine`], and answers its questions.
 //!
-//! Must not know: where messages and passwords are kept.
+//! Must not know: where messages and passwords are stored.
 
 mod command;
 mod config;

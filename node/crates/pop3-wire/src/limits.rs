@@ -1,40 +1,40 @@
-//! Every bound of a POP3 connection, in one place, with the relations between them proved.
+//! All limits of a POP3 connection. Compile-time assertions check the relations between them.
 
 use std::time::Duration;
 
 /// Longest command line in octets, CR LF included (RFC 2449 4).
 pub const COMMAND_BYTES_MAX: usize = 255;
 
-/// Longest line of an AUTH exchange in octets, CR LF included: the command too, which may carry a response longer than
-/// other commands (RFC 5034 4), such as a token that lists groups.
+/// Longest line of an AUTH exchange in octets, CR LF included. Also applies to the AUTH command, whose initial response may
+/// exceed the command limit (RFC 5034 4), for example a token that lists groups.
 pub const AUTH_LINE_BYTES_MAX: usize = 32 << 10;
 
-/// Most bytes of input that wait in the machine, behind an unanswered command or for the end of a line.
+/// Maximum bytes of input buffered behind an unanswered command, or while waiting for the end of a line.
 pub const INPUT_BYTES_MAX: usize = 36 << 10;
 
 /// Longest status line in octets, CR LF included (RFC 2449 4).
 pub const STATUS_BYTES_MAX: usize = 512;
 
-/// Bytes of replies that may wait for the client before the machine pauses. Long lists are made piece by piece below
-/// this; a message chunk of the session goes in whole.
+/// Bytes of unsent replies at which command processing pauses. Long listings are generated incrementally within this limit. A
+/// message chunk from the session is always appended whole.
 pub const OUTPUT_BYTES_PAUSE: usize = 64 << 10;
 
-/// Malformed or misplaced commands of one connection, then it is closed.
+/// Malformed or out-of-sequence commands allowed before the connection is closed.
 pub const ERRORS_MAX: u32 = 20;
 
-/// Unknown commands of one connection, then it is closed: few, since they come from programs that speak something else.
+/// Unknown commands allowed before the connection is closed. Low, because they come from programs that speak another protocol.
 pub const UNKNOWN_COMMANDS_MAX: u32 = 5;
 
-/// Failed log-ins of one connection, then it is closed.
+/// Failed logins after which the connection is closed.
 pub const AUTH_FAILURES_MAX: u32 = 3;
 
-/// Octets of a unique id (RFC 1939 7).
+/// Longest unique id in octets (RFC 1939 7).
 pub const UIDL_BYTES_MAX: usize = 70;
 
-/// How long a client that has logged in may be silent; RFC 1939 3 wants ten minutes at least.
+/// Inactivity timeout after login. RFC 1939 3 requires at least ten minutes.
 pub const IDLE_TIMEOUT: Duration = Duration::from_mins(10);
 
-/// How long a client may take to log in, from command to command. Nothing is lost when it has to connect again.
+/// Timeout between commands before login. A client that has to reconnect loses nothing.
 pub const LOGIN_TIMEOUT: Duration = Duration::from_mins(2);
 
 const _: () = assert!(COMMAND_BYTES_MAX < AUTH_LINE_BYTES_MAX);

@@ -1,7 +1,7 @@
 //! The messages of one POP3 session: sizes, unique ids, and which are marked as deleted (RFC 1939 4, 5).
 //!
-//! Invariants: messages keep their numbers for the whole session; count and octets are those of the messages that are
-//! not marked; ids have the form of RFC 1939 7. That they are unique is the store's promise (DESIGN M9).
+//! Invariants: messages keep their numbers for the whole session. The count and octets exclude marked messages. Ids have the form
+//! of RFC 1939 7. The store guarantees that they are unique (DESIGN M9).
 
 use crate::limits::UIDL_BYTES_MAX;
 
@@ -23,7 +23,7 @@ pub fn check_uidl(uidl: &str) -> Result<(), InvalidUidl> {
 #[derive(Clone, Debug, Default)]
 pub struct Maildrop {
     messages: Vec<Message>,
-    /// All ids, one behind the other: maildrops of a hundred thousand messages exist.
+    /// All ids, concatenated into one string, because a maildrop can have a hundred thousand messages.
     uidls: String,
     count: usize,
     octets: u64,
@@ -44,7 +44,7 @@ pub(crate) enum BadNumber {
 }
 
 impl Maildrop {
-    /// Without messages.
+    /// Creates an empty maildrop.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -53,7 +53,7 @@ impl Maildrop {
     /// Adds the next message. `octets` is its size in CRLF form, as [`CrlfSize`](crate::CrlfSize) counts it.
     ///
     /// # Errors
-    /// When `uidl` is no unique id.
+    /// Fails if `uidl` is not a valid unique id.
     pub fn push(&mut self, octets: u64, uidl: &str) -> Result<(), InvalidUidl> {
         check_uidl(uidl)?;
         self.uidls.push_str(uidl);
@@ -77,7 +77,7 @@ impl Maildrop {
         self.octets
     }
 
-    /// Messages, the marked ones too.
+    /// The number of messages, including marked ones.
     pub(crate) fn len(&self) -> usize {
         self.messages.len()
     }
@@ -108,7 +108,7 @@ impl Maildrop {
         self.messages.get(index).filter(|message| !message.is_deleted)
     }
 
-    /// Marks a message.
+    /// Marks a message as deleted.
     pub(crate) fn delete(&mut self, index: usize) {
         if let Some(message) = self.messages.get_mut(index).filter(|message| !message.is_deleted) {
             message.is_deleted = true;
@@ -117,7 +117,7 @@ impl Maildrop {
         }
     }
 
-    /// Takes all marks away.
+    /// Clears all deletion marks.
     pub(crate) fn reset(&mut self) {
         for message in &mut self.messages {
             message.is_deleted = false;

@@ -1,10 +1,10 @@
-//! The machine of one connection: bytes in, events and replies out (RFC 1939 3).
+//! The state machine of one connection: bytes in, events and replies out (RFC 1939 3).
 //!
 //! | state         | begins with             | ends with                                              |
 //! |---------------|-------------------------|--------------------------------------------------------|
-//! | AUTHORIZATION | the connection          | a log-in, QUIT                                         |
-//! | TRANSACTION   | a log-in                | QUIT; anything else ends it without deleting a message |
-//! | UPDATE        | QUIT with marked messages | the session's word that they are deleted, or are not |
+//! | AUTHORIZATION | the connection          | a login, QUIT                                          |
+//! | TRANSACTION   | a login                 | QUIT; anything else ends it without deleting a message |
+//! | UPDATE        | QUIT with marked messages | the session's report of whether they were deleted    |
 //!
 //! Invariants: those of [`Lines`].
 //!
@@ -46,7 +46,7 @@ static RULES: Rules = Rules {
 /// Whether a message that is being sent needs more bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flow {
-    /// It does, unless it has no more.
+    /// It needs more, if there are any.
     More,
     /// The lines that TOP asked for are sent.
     Enough,
@@ -67,16 +67,16 @@ enum State {
     Transaction(Maildrop),
 }
 
-/// What is sent other than status lines.
+/// The body of a multi-line reply.
 #[derive(Debug)]
 enum Body {
-    /// A list, piece by piece.
+    /// A listing, generated incrementally.
     List(Listing),
     /// A message that the session sends.
     Message(DotEncoder),
 }
 
-/// What the session has been asked.
+/// The pending question to the session.
 #[derive(Debug)]
 enum Question {
     Auth,
@@ -165,7 +165,7 @@ impl Machine for Server {
 }
 
 impl Server {
-    /// A connection that has just been opened; the greeting waits in the output.
+    /// Creates the state of a new connection, with the greeting in the output.
     #[must_use]
     pub fn new(config: Config, now: Instant) -> Self {
         let mut server = Self {
@@ -177,10 +177,10 @@ impl Server {
         server
     }
 
-    /// Answers [`Event::Auth`] or [`Event::Sasl`] with yes: the maildrop is locked, and this is in it.
+    /// Accepts [`Event::Auth`] or [`Event::Sasl`]. The session has locked the maildrop, whose contents are `maildrop`.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn log_in(&mut self, maildrop: Maildrop) -> Result<(), WrongAnswer> {
         self.take_auth_question()?;
         self.say(&status::maildrop(&maildrop));
@@ -188,11 +188,11 @@ impl Server {
         Ok(())
     }
 
-    /// Answers [`Event::Retrieve`] with yes; the message follows by [`push_message`](Self::push_message) and
+    /// Accepts [`Event::Retrieve`]. Send the message with [`push_message`](Self::push_message) and
     /// [`end_message`](Self::end_message).
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn begin_message(&mut self) -> Result<(), WrongAnswer> {
         let Some(Question::Retrieve { octets, lines }) = self.lines.question else {
             return Err(WrongAnswer);
@@ -212,7 +212,7 @@ impl Server {
         Ok(())
     }
 
-    /// The next bytes of the message, as they are stored. The output is to be sent between one and the next.
+    /// Encodes the next stored bytes of the message. Send the output between calls.
     ///
     /// # Errors
     /// When no message has begun.
@@ -224,8 +224,8 @@ impl Server {
         Ok(if wants_more { Flow::More } else { Flow::Enough })
     }
 
-    /// The message is whole. Returns the octets sent, which for RETR should be those that the maildrop was filled with.
-    /// A message that breaks off must not be ended: [`hang_up`](Self::hang_up).
+    /// Ends the message. Returns the octets sent, which for RETR should equal the size in the maildrop. If the message is
+    /// incomplete, call [`hang_up`](Self::hang_up) instead.
     ///
     /// # Errors
     /// When no message has begun.
@@ -238,11 +238,11 @@ impl Server {
         Ok(octets)
     }
 
-    /// Answers [`Event::Commit`] with yes: all of the messages are deleted, durably. The only place where that is
-    /// said.
+    /// Accepts [`Event::Commit`]: all of the messages are durably deleted. This is the only place that confirms deletion to the
+    /// client.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn committed(&mut self) -> Result<(), WrongAnswer> {
         let Some(Question::Commit(count)) = self.lines.question else {
             return Err(WrongAnswer);
@@ -251,10 +251,10 @@ impl Server {
         Ok(())
     }
 
-    /// Answers [`Event::StartTls`] with yes.
+    /// Accepts [`Event::StartTls`].
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn accept_tls(&mut self) -> Result<(), WrongAnswer> {
         let Some(Question::StartTls) = self.lines.question else {
             return Err(WrongAnswer);
@@ -264,11 +264,10 @@ impl Server {
         Ok(())
     }
 
-    /// Answers the open question with no. After [`Event::Commit`], that says that no message was deleted, and the
-    /// connection ends.
+    /// Refuses the pending question. For [`Event::Commit`], this reports that no message was deleted, and ends the connection.
     ///
     /// # Errors
-    /// When no question is open.
+    /// Fails if no question is pending.
     pub fn refuse(&mut self, refusal: Refusal) -> Result<(), WrongAnswer> {
         match self.lines.question.take().ok_or(WrongAnswer)? {
             Question::Commit(_) => self.quit(status::NOT_COMMITTED),
@@ -278,8 +277,8 @@ impl Server {
         Ok(())
     }
 
-    /// Ends the connection without another word, where any would be a guess: a message broke off, or it is not known
-    /// whether deletions were committed (DESIGN P6).
+    /// Closes the connection without a reply. Use this when no reply is known to be correct: a message was cut short, or it is
+    /// unknown whether deletions were committed (DESIGN P6).
     pub fn hang_up(&mut self) {
         self.lines.close(Event::Closed(CloseReason::BySession));
     }
@@ -335,7 +334,7 @@ impl Server {
         self.lines.close(Event::Quit);
     }
 
-    /// Closes without deleting (RFC 1939 3), in most cases without a word.
+    /// Closes without deleting (RFC 1939 3), in most cases without a reply.
     fn close_for(&mut self, cause: Cause) {
         let (status, reason) = match cause {
             Cause::Errors => (Some(status::TOO_MANY_ERRORS), CloseReason::TooManyErrors),

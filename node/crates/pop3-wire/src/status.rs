@@ -1,37 +1,37 @@
-//! Every status line that is sent, so that one thing is said in one way (RFC 1939 3, RFC 2449 8, RFC 3206).
+//! All status lines that the server sends, in one place for consistent wording (RFC 1939 3, RFC 2449 8, RFC 3206).
 
 use line_wire::Fault;
 
 use crate::command::BadCommand;
 use crate::maildrop::{BadNumber, Maildrop};
 
-/// Why the session says no.
+/// Why the session refuses a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// Name or password is wrong.
     Credentials,
     /// The bearer token is not valid.
     Token,
-    /// The channel binding of SCRAM does not fit the connection.
+    /// The SCRAM channel binding does not match the connection.
     Binding,
     /// Name and password are right, but the account is disabled.
     AccountDisabled,
     /// The maildrop is locked by another session.
     InUse,
-    /// The account has all the connections that it may have.
+    /// The account has reached its connection limit.
     TooManyConnections,
-    /// It cannot be done now, and trying later may help; nothing has changed.
+    /// A temporary failure. Nothing has changed, and a retry may succeed.
     Temporary,
-    /// Another session deleted the message, and its bytes are no longer kept.
+    /// Another session deleted the message, and its content is no longer stored.
     Gone,
-    /// No copy of the message is whole.
+    /// No copy of the message is intact.
     Damaged,
     /// TLS cannot be started now.
     TlsUnavailable,
 }
 
 impl Refusal {
-    /// Whether it counts against the log-ins that one connection may try.
+    /// Whether it counts toward the connection's limit of failed logins.
     pub(crate) fn is_failed_log_in(self) -> bool {
         matches!(self, Self::Credentials | Self::Token | Self::Binding)
     }

@@ -1,9 +1,9 @@
-//! The client's side of one SMTP connection: replies in, commands out, and a [`Step`] that says what the caller does next.
+//! The client side of one SMTP connection: replies in, commands out, and a [`Step`] that tells the caller what to do next.
 //!
 //! Invariants
-//! - A reply answers only a command that had left before it came. Any other reply ends the connection.
-//! - Nothing that came in clear text counts after STARTTLS: neither bytes nor extensions (RFC 3207 4.2).
-//! - A password or token leaves only under TLS. With [`Tls::Required`], so does the envelope.
+//! - A reply is matched only to a command that was sent before the reply arrived. Any other reply ends the connection.
+//! - After STARTTLS, everything received in clear text is discarded, both bytes and extensions (RFC 3207 4.2).
+//! - A password or token is sent only over TLS. With [`Tls::Required`], so is the envelope.
 //! - Each transaction ends with one [`Outcome`] for each recipient, however the connection ends.
 //!
 //! Must not know: sockets, clocks, certificates, which host is tried next.
@@ -30,18 +30,18 @@ use self::reply::ReplyReader;
 use self::transaction::Transaction;
 use crate::limits::{FINAL_REPLY_WITHIN, REPLY_WITHIN};
 
-/// What one connection begins with.
+/// The initial settings of a connection.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// The name that EHLO says.
+    /// The name to send in EHLO.
     pub helo: Domain,
-    /// What is done about TLS.
+    /// The TLS policy.
     pub tls: Tls,
-    /// With it the connection fails unless it gets TLS and logs in.
+    /// If set, the connection fails unless it gets TLS and logs in.
     pub login: Option<Login>,
 }
 
-/// How a client logs in: the name of the account, and its secret.
+/// The client's credentials: an account name and its secret.
 #[derive(Clone, Debug)]
 pub enum Login {
     /// By PLAIN or LOGIN.
@@ -50,14 +50,14 @@ pub enum Login {
     Token(String, Secret),
 }
 
-/// What a client does about TLS.
+/// The TLS policy of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tls {
-    /// It stays in clear text.
+    /// Stay in clear text.
     Never,
-    /// It starts TLS if the server can.
+    /// Start TLS if the server supports it.
     IfOffered,
-    /// It starts TLS, or fails.
+    /// Start TLS, or fail.
     Required,
     /// The connection has TLS already.
     Active,
@@ -66,7 +66,7 @@ pub enum Tls {
 /// What the caller does next. Before each step it sends [`Client::take_output`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Read, and call [`Client::receive`]. The server has so much time for all replies that are due.
+    /// Read, and call [`Client::receive`]. The duration is the timeout for all outstanding replies.
     Read(Duration),
     /// Negotiate TLS, and call [`Client::tls_started`].
     StartTls,
@@ -80,7 +80,7 @@ pub enum Step {
     Failed(Failure),
 }
 
-/// See the module.
+/// The client-side protocol state machine of one SMTP connection.
 #[derive(Debug)]
 pub struct Client {
     config: Config,
@@ -91,11 +91,11 @@ pub struct Client {
     output: BytesMut,
     /// Commands without a reply, oldest first.
     due: VecDeque<Due>,
-    /// How many of the last ones are still in `output`.
+    /// How many of the newest commands in `due` are still in `output`.
     unsent: usize,
     /// Whether the server may still hold a transaction that got no message.
     needs_reset: bool,
-    /// What [`Step::Done`] has yet to report.
+    /// Outcomes that [`Step::Done`] has not reported yet.
     done: Option<Vec<Outcome>>,
 }
 
@@ -108,7 +108,7 @@ enum Phase {
     Failed(Failure),
 }
 
-/// A command whose reply is due.
+/// A command that awaits its reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Due {
     Opening(opening::Command),
@@ -116,7 +116,7 @@ enum Due {
 }
 
 impl Client {
-    /// A connection that has just been made. It waits for the greeting.
+    /// Creates the state of a new connection, which waits for the greeting.
     #[must_use]
     pub fn new(config: Config) -> Self {
         Self {
@@ -133,7 +133,7 @@ impl Client {
         }
     }
 
-    /// The same for a server that closes the connection at EHLO: the client says HELO at once (RFC 1869 4.7).
+    /// Like [`Client::new`], but sends HELO directly. For servers that close the connection at EHLO (RFC 1869 4.7).
     #[must_use]
     pub fn without_ehlo(config: Config) -> Self {
         Self {
@@ -176,7 +176,7 @@ impl Client {
         }
     }
 
-    /// The connection is broken, or the caller gives it up. An open transaction is done with what is known.
+    /// Call when the connection breaks or the caller abandons it. An open transaction ends with the outcomes known so far.
     pub fn fail(&mut self, failure: Failure) {
         match std::mem::replace(&mut self.phase, Phase::Failed(failure.clone())) {
             Phase::Sending(transaction) => self.done = Some(transaction.cut_off(&failure)),
@@ -192,32 +192,32 @@ impl Client {
         matches!(self.phase, Phase::Ready) && self.done.is_none()
     }
 
-    /// Whether the server sends notices as the envelope asks (RFC 3461).
+    /// Whether the server supports the DSN extension (RFC 3461).
     #[must_use]
     pub fn has_dsn(&self) -> bool {
         self.extensions.dsn
     }
 
-    /// Whether the server takes 8-bit text (RFC 6152). If not, the caller converts the message.
+    /// Whether the server accepts 8-bit text (RFC 6152). If not, the caller converts the message.
     #[must_use]
     pub fn has_eight_bit(&self) -> bool {
         self.extensions.eight_bit
     }
 
-    /// Whether it never says EHLO, and so does not know what the server offers.
+    /// Whether the client skips EHLO, and so does not know the server's extensions.
     #[must_use]
     pub fn skips_ehlo(&self) -> bool {
         self.skips_ehlo
     }
 
-    /// Whether the connection was lost while the reply to EHLO was due. A timeout does not count.
+    /// Whether the connection was lost while waiting for the reply to EHLO. A timeout does not count.
     #[must_use]
     pub fn is_lost_at_ehlo(&self) -> bool {
         matches!(self.phase, Phase::Failed(Failure::Lost(_)))
             && self.due.front() == Some(&Due::Opening(opening::Command::Ehlo))
     }
 
-    /// The last bytes of the connection. The caller need not wait for their reply. They are empty unless the client is ready.
+    /// Returns the final bytes to send, which are empty unless the client is ready. The caller need not wait for a reply.
     pub fn quit(&mut self) -> &'static [u8] {
         let last: &[u8] = if self.is_ready() { b"QUIT\r\n" } else { b"" };
         self.fail(Failure::Lost("the client has quit".to_owned()));
@@ -225,7 +225,7 @@ impl Client {
     }
 
     fn take_reply(&mut self, reply: Reply) {
-        // RFC 5321 3.8: it may come at any time.
+        // RFC 5321 3.8: 421 may arrive at any time.
         if reply.code() == 421 {
             return self.fail(Failure::Refused(reply));
         }

@@ -1,4 +1,4 @@
-//! Command lines, read into commands (RFC 5321 4.1.1); one file for each with an argument of its own.
+//! Parses command lines (RFC 5321 4.1.1). Each command with its own argument syntax has a file.
 //!
 //! Must not know: whether a command is allowed now.
 
@@ -43,22 +43,22 @@ pub(crate) enum Command {
     Auth(AuthCommand),
 }
 
-/// Why a line is no command.
+/// Why a line is not a valid command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BadCommand {
     Unknown,
-    /// Another protocol, led here by a web page perhaps: what follows is not to be read at all.
+    /// Another protocol, perhaps directed here by a web page. The following input must not be read.
     OtherProtocol,
     ControlCharacter,
     HelloArgument,
     NoArgumentAllowed,
-    /// Shown with how it should look.
+    /// Invalid arguments. Holds the usage text for the reply.
     Usage(&'static str),
-    /// How many octets follow is not known, so nothing after it can be read.
+    /// The chunk size is unknown, so no further input can be parsed.
     Bdat,
     Sender,
     Recipient,
-    /// An address beyond ASCII in a transaction without SMTPUTF8.
+    /// A non-ASCII address in a transaction without SMTPUTF8.
     NeedsUtf8,
     ParameterValue,
     UnknownParameter,
@@ -132,14 +132,14 @@ fn alone(command: Command, argument: &[u8]) -> Result<Command, BadCommand> {
     }
 }
 
-/// The text after `prefix` and a colon, around which some clients put spaces; `prefix` in any case.
+/// The text after `prefix` and a colon. Ignores the case of `prefix`, and the spaces that some clients put around the colon.
 fn after_prefix<'a>(argument: &'a [u8], prefix: &[u8]) -> Option<&'a [u8]> {
     let (found, rest) = argument.split_at_checked(prefix.len())?;
     let rest = rest.trim_ascii_start().strip_prefix(b":")?;
     found.eq_ignore_ascii_case(prefix).then(|| rest.trim_ascii_start())
 }
 
-/// `KEY` or `KEY=value` pairs behind a path (RFC 5321 4.1.2). `None` when they do not begin with a space.
+/// `KEY` or `KEY=value` pairs after a path (RFC 5321 4.1.2). `None` if they do not begin with a space.
 fn parameters(rest: &[u8]) -> Option<impl Iterator<Item = (Vec<u8>, Option<&[u8]>)>> {
     if !rest.is_empty() && !rest.starts_with(b" ") {
         return None;
@@ -151,7 +151,7 @@ fn parameters(rest: &[u8]) -> Option<impl Iterator<Item = (Vec<u8>, Option<&[u8]
     }))
 }
 
-/// A number in decimal digits alone.
+/// Parses a number of decimal digits only.
 fn number(text: &[u8]) -> Option<u64> {
     if text.is_empty() || !text.iter().all(u8::is_ascii_digit) {
         return None;

@@ -1,4 +1,4 @@
-//! What differs between one listener and another.
+//! Per-listener settings.
 
 pub use line_wire::{AuthPolicy, Tls};
 
@@ -13,17 +13,17 @@ pub enum Profile {
     Submission,
 }
 
-/// What one connection begins with.
+/// The initial settings of a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
     /// The protocol.
     pub profile: Profile,
-    /// The name of this server, as greeting and EHLO say it.
+    /// The name of this server, for the greeting and the EHLO reply.
     pub host: String,
-    /// Octets of the largest message taken, as SIZE announces it (RFC 1870).
+    /// The maximum message size in octets, as SIZE announces it (RFC 1870).
     pub message_bytes_max: u64,
-    /// TLS at the beginning.
+    /// The initial TLS state.
     pub tls: Tls,
-    /// AUTH.
+    /// When AUTH is offered.
     pub auth: AuthPolicy,
 }

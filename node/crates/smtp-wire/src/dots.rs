@@ -1,28 +1,27 @@
-//! Finds the end of a message in DATA and takes the stuffed dots out (RFC 5321 4.5.2), over any chunking.
+//! Finds the end of a message in DATA and removes dot-stuffing (RFC 5321 4.5.2), for any chunking of the input.
 //!
-//! Invariants: CR LF `.` CR LF alone ends the data; the line ends of the message come out as they came in, bare ones
-//! too, so that whoever looks at them (`line_ends.rs`) sees what was sent. Taking a dot out never joins a CR to an LF:
-//! it stands behind an LF.
+//! Invariants: only CR LF `.` CR LF ends the data. Line endings pass unchanged, including bare ones, so `line_ends.rs` sees what
+//! the client sent. Removing a dot never joins a CR to an LF, because the dot always follows an LF.
 //!
-//! Behind a bare LF some clients double a dot, and some do not: there one of two is taken out, and a single one stays.
+//! After a bare LF, some clients double a dot and some do not. There, one of two dots is removed, and a single dot is kept.
 
 use memchr::memchr2;
 
-/// Where in the stream the decoder stands.
+/// The state of the decoder.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum At {
     #[default]
     LineStart,
-    /// Behind a dot at the start of a line.
+    /// After a dot at the start of a line.
     Dot,
-    /// Behind such a dot and a CR, which is held back until it is known whether it belongs to the message.
+    /// After such a dot and a CR. The CR is buffered until it is known whether it belongs to the message.
     DotCr,
     Line,
-    /// Behind a CR that has been passed on.
+    /// After a CR that has been emitted.
     Cr,
-    /// Behind an LF without CR.
+    /// After a bare LF.
     BareLf,
-    /// Behind a dot there, which is held back.
+    /// After a bare LF and a dot. The dot is buffered.
     BareDot,
 }
 
@@ -32,16 +31,16 @@ pub(crate) struct DotDecoder {
     at: At,
 }
 
-/// How far a decoding went.
+/// The progress of one call to the decoder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Decoded {
     pub(crate) consumed: usize,
-    /// The data has ended; what follows in the input are commands.
+    /// The data has ended. The remaining input is commands.
     pub(crate) is_over: bool,
 }
 
 impl DotDecoder {
-    /// Appends to `message` what `input` adds to it.
+    /// Decodes `input` and appends the result to `message`.
     pub(crate) fn decode(&mut self, input: &[u8], message: &mut Vec<u8>) -> Decoded {
         let mut pos = 0;
         while let Some(&byte) = input.get(pos) {
@@ -85,7 +84,7 @@ impl DotDecoder {
         }
     }
 
-    /// Passes everything on up to and with the next CR or LF.
+    /// Copies the input through the next CR or LF.
     fn pass_line(&mut self, input: &[u8], message: &mut Vec<u8>) -> usize {
         let (taken, at) = match memchr2(b'\r', b'\n', input) {
             Some(end) if input[end] == b'\r' => (end + 1, At::Cr),

@@ -1,4 +1,4 @@
-//! What the machine tells and asks the session.
+//! The notifications and questions from the state machine to the session.
 
 use bytes::Bytes;
 use line_wire::SaslStep;
@@ -9,50 +9,49 @@ use crate::intake::{Fault, MessageFacts};
 
 /// One step of a connection, in the order of the client's commands.
 ///
-/// Those marked *question* wait for an answer: [`accept`](crate::Server::accept) or
-/// [`refuse`](crate::Server::refuse), for [`DataEnd`](Event::DataEnd) [`conclude`](crate::Server::conclude). Until
-/// then nothing further happens, and input waits.
+/// Events marked *question* need an answer: [`accept`](crate::Server::accept) or [`refuse`](crate::Server::refuse), or
+/// [`conclude`](crate::Server::conclude) for [`DataEnd`](Event::DataEnd). Input is not processed until then.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
-    /// The client has said its name. Already answered.
+    /// The client has sent its greeting. Already answered.
     Hello(Hello),
     /// *Question*: may this sender begin a transaction?
     Mail(MailRequest),
-    /// *Question*: is this recipient taken? It has parameters only where DSN is offered.
+    /// *Question*: is this recipient accepted? It has parameters only if DSN is offered.
     Rcpt(ForwardPath, RecipientDsn),
     /// *Question*: can a message be stored now? Its bytes follow.
     DataStart,
     /// The next bytes of the message.
     Chunk(Bytes),
-    /// The message is refused, and what came of it is to be dropped. The machine swallows the rest and answers for
-    /// every recipient itself; then the transaction is over. Comes without [`DataStart`](Event::DataStart) when a
-    /// first chunk is too large by its own word.
+    /// The message is rejected, and the bytes received so far must be discarded. The state machine discards the rest and replies
+    /// for every recipient itself, which ends the transaction. No [`DataStart`](Event::DataStart) precedes this event if the
+    /// declared size of the first chunk is too large.
     DataRefused(Fault),
-    /// *Question*: the message is whole. One [`conclude`](crate::Server::conclude) for SMTP and submission, one per
-    /// accepted recipient in the order of RCPT for LMTP.
+    /// *Question*: the message is complete. Call [`conclude`](crate::Server::conclude) once for SMTP and submission. For LMTP,
+    /// call it once per accepted recipient, in the order of RCPT.
     DataEnd(MessageFacts),
-    /// The transaction is given up, with whatever came of its message. Already answered.
+    /// The transaction is aborted, and any partial message must be discarded. Already answered.
     Reset,
     /// *Question*: does this step of AUTH log the client in? [`challenge`](crate::Machine::challenge) and
     /// [`reject_response`](crate::Machine::reject_response) answer it, too.
     Auth(SaslStep),
-    /// *Question*: can TLS be started? After [`accept`](crate::Server::accept) the output is sent, whatever the session
-    /// itself has read ahead in clear text is thrown away, TLS is negotiated, and
-    /// [`tls_started`](crate::Machine::tls_started) is called; if it fails, the connection is closed.
+    /// *Question*: can TLS be started? After [`accept`](crate::Server::accept), the session sends the output, discards any clear
+    /// text that it has read ahead, negotiates TLS, and calls [`tls_started`](crate::Machine::tls_started). If the handshake
+    /// fails, it closes the connection.
     StartTls,
-    /// The client is done, an open transaction is dropped. The output is sent and the connection closed.
+    /// The client has quit, and any open transaction is dropped. The session sends the output and closes the connection.
     Quit,
-    /// The machine is done with the client, an open transaction is dropped. The output is sent and the connection
-    /// closed.
+    /// The state machine ends the connection, and any open transaction is dropped. The session sends the output and closes the
+    /// connection.
     Closed(CloseReason),
 }
 
 /// Why the machine ended a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CloseReason {
-    /// Too many malformed, misplaced or unknown commands.
+    /// Too many malformed, out-of-sequence or unknown commands.
     TooManyErrors,
-    /// Too many failed log-ins.
+    /// Too many failed logins.
     TooManyAuthFailures,
     /// Too many recipients were refused.
     TooManyRefusedRecipients,
@@ -64,13 +63,13 @@ pub enum CloseReason {
     TooMuchDiscarded,
     /// An HTTP request.
     OtherProtocol,
-    /// A BDAT without a readable size, so that what follows cannot be told from commands.
+    /// A BDAT without a valid size, so the following data cannot be distinguished from commands.
     BadChunkSize,
     /// The client was silent for too long.
     TimedOut,
-    /// The node shuts down.
+    /// The node is shutting down.
     ShuttingDown,
-    /// Whoever logged in may do so no more.
+    /// The authenticated user is no longer allowed to log in.
     LockedOut,
     /// The session answered with 421.
     BySession,

@@ -1,12 +1,11 @@
-//! The empty line behind the header (RFC 5322 2.1), for messages that lack it.
+//! Inserts the empty line after the header (RFC 5322 2.1) into messages that lack it.
 //!
-//! Many a script sends a text and nothing else, or a text right behind its Subject. Without an empty line all of it would be
-//! header, and mail programs would show nothing. So one is put before the first line that can be no part of a header. A line that
-//! is followed by a field, or by the empty line, is none of these: it was broken off the field before it, by a program that folds
-//! badly.
+//! Many scripts send only body text, or body text directly after the Subject. Without an empty line all of it would be header,
+//! and mail clients would show nothing. So an empty line is inserted before the first line that cannot be part of a header. A
+//! line that is followed by a field or by the empty line is exempt: it is a badly folded continuation of the preceding field.
 //!
-//! A first line from an mbox, `From ann Mon Nov  2`, becomes the field X-Mailbox-Line. Below our Received field it would end the
-//! header for the next server.
+//! A leading mbox line, `From ann Mon Nov  2`, becomes the field X-Mailbox-Line. Otherwise it would follow our Received field and
+//! end the header for the next server.
 //!
 //! Lines are expected to end with CR LF.
 
@@ -21,11 +20,11 @@ const MAILBOX_LINE_FIELD: &[u8] = b"X-Mailbox-Line: ";
 /// Some programs write it before the first field.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// Sees to one message.
+/// Repairs the end of the header in one streamed message.
 #[derive(Clone, Debug)]
 pub(crate) struct HeaderEnd {
     at: At,
-    /// What may or may not begin the body: two lines at most, neither longer than [`LINE_BYTES_ADVISED`].
+    /// Buffered input that may begin the body: at most two lines, neither longer than [`LINE_BYTES_ADVISED`].
     held: Bytes,
 }
 
@@ -38,14 +37,14 @@ enum At {
     Body,
 }
 
-/// What a line is to a header.
+/// The role of a line in a header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
-    /// A field begins, or goes on.
+    /// The start or continuation of a field.
     Field,
     Empty,
     Other,
-    /// More has to be there to tell.
+    /// More input is needed to decide.
     Unknown,
 }
 
@@ -57,7 +56,7 @@ impl HeaderEnd {
         }
     }
 
-    /// Takes the next bytes, and gives what is known to come next.
+    /// Consumes the next bytes and returns the output that is ready.
     pub(crate) fn push(&mut self, bytes: Bytes) -> Bytes {
         if self.at == At::Body {
             return bytes;
@@ -69,7 +68,7 @@ impl HeaderEnd {
         self.pass(bytes, false)
     }
 
-    /// The message has ended: gives what was held back.
+    /// Ends the message and returns the buffered bytes.
     pub(crate) fn finish(&mut self) -> Bytes {
         let held = std::mem::take(&mut self.held);
         self.pass(held, true)
@@ -113,7 +112,7 @@ impl HeaderEnd {
         bytes
     }
 
-    /// Whether `line`, which is no field, belongs to the one before it, if that can be told.
+    /// Whether the non-field `line` continues the previous line. `None` if more input is needed.
     fn is_broken_off(&self, line: &[u8], is_all: bool) -> Option<bool> {
         if self.at == At::FirstLine {
             return Some(false);
@@ -135,7 +134,7 @@ fn joined(parts: &[&[u8]]) -> Bytes {
     whole.freeze()
 }
 
-/// Up to its line feed.
+/// The length of the first line, including its line feed.
 fn line_len(bytes: &[u8]) -> Option<usize> {
     bytes.iter().position(|byte| *byte == b'\n').map(|at| at + 1)
 }
@@ -144,7 +143,7 @@ fn is_mailbox_line(line: &[u8]) -> bool {
     MAILBOX_LINE_STARTS.iter().any(|start| line.starts_with(start))
 }
 
-/// What the line at the start of `bytes` is; `is_all` says that no more bytes come.
+/// Classifies the line at the start of `bytes`. `is_all` means that no more input follows.
 fn kind(bytes: &[u8], is_first: bool, is_all: bool) -> Kind {
     let known_later = if is_all { Kind::Other } else { Kind::Unknown };
     let (Some(&first), second) = (bytes.first(), bytes.get(1)) else {

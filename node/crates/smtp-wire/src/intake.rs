@@ -1,7 +1,7 @@
-//! What a message must keep to while it streams in, however it comes, over any chunking; and what is mended of it.
+//! Validates and repairs an incoming message as a stream, for any transfer command and any chunking.
 //!
-//! Line ends are mended (`line_ends.rs`), and so is a missing empty line (`header_end.rs`). A NUL byte is refused: RFC 2045 2.7 and 2.8
-//! keep it out of whatever is not binary, and IMAP could hand it out only as literal8.
+//! Repairs line endings (`line_ends.rs`) and a missing empty line (`header_end.rs`). Rejects a NUL byte: RFC 2045 2.7 and 2.8
+//! forbid it outside binary data, and IMAP could return it only as literal8.
 
 use bytes::Bytes;
 use memchr::memchr3;
@@ -13,19 +13,19 @@ use crate::line_ends::LineEnds;
 use crate::replies;
 use crate::reply::Reply;
 
-/// Why a message is refused while it comes in.
+/// Why an incoming message is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// A NUL byte.
     Nul,
-    /// More octets than the server takes (RFC 1870 6.3).
+    /// The message exceeds the size limit (RFC 1870 6.3).
     TooLarge,
     /// More Received fields than [`RECEIVED_FIELDS_MAX`].
     Loop,
 }
 
 impl Fault {
-    /// What the client is told.
+    /// The reply for the client.
     #[must_use]
     pub fn reply(self) -> Reply {
         match self {
@@ -36,12 +36,12 @@ impl Fault {
     }
 }
 
-/// What is known of a message once it is whole.
+/// Statistics of a completely received message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MessageFacts {
-    /// Octets as they are kept.
+    /// The stored size in octets.
     pub bytes: u64,
-    /// Received fields it came with.
+    /// The number of Received fields that it arrived with.
     pub received_fields: u32,
     /// Lines longer than [`LINE_BYTES_ADVISED`].
     pub long_lines: u64,
@@ -50,7 +50,7 @@ pub struct MessageFacts {
 /// Checks one message.
 #[derive(Clone, Debug)]
 pub(crate) struct Intake {
-    /// Octets with their line ends: what the bound is for, however they are cut.
+    /// Octets after line endings are repaired. The size limit applies to this count, which does not depend on chunking.
     bytes: u64,
     kept_bytes: u64,
     bytes_max: u64,
@@ -69,7 +69,7 @@ struct Lines {
 }
 
 impl Lines {
-    /// The counts with `bytes`; `None` if these have a NUL, or a CR or LF that is not part of a pair.
+    /// The counts after adding `bytes`. `None` if they contain a NUL, a bare CR or a bare LF.
     fn after(mut self, mut bytes: &[u8]) -> Option<Self> {
         while let Some(end) = memchr3(0, b'\r', b'\n', bytes) {
             bytes = bytes[end..].strip_prefix(b"\r\n")?;
@@ -93,9 +93,9 @@ impl Intake {
         }
     }
 
-    /// Takes the next bytes, and gives those that are to be kept next. After a fault nothing more is to be given.
+    /// Consumes the next bytes and returns those to store. Must not be called again after a fault.
     pub(crate) fn push(&mut self, bytes: Bytes) -> Result<Bytes, Fault> {
-        // Nearly all mail is sound, and this one pass over it is enough.
+        // Fast path: nearly all mail is well-formed and needs only this one pass.
         if bytes.len() <= self.room()
             && let Some(lines) = self.lines.after(&bytes)
             && self.line_ends.pass(&bytes)
@@ -116,7 +116,7 @@ impl Intake {
             self.lines = self.lines.after(&bytes).ok_or(Fault::Nul)?;
             return self.take_checked(bytes);
         }
-        // What is wrong before the bound counts, however the message is cut.
+        // A fault before the size limit takes precedence, so the result does not depend on chunking.
         bytes.truncate(self.room());
         if bytes.contains(&0) {
             return Err(Fault::Nul);
@@ -145,7 +145,7 @@ impl Intake {
         self.bytes
     }
 
-    /// Ends the message: gives the last bytes to be kept.
+    /// Ends the message and returns the last bytes to store.
     pub(crate) fn finish(&mut self) -> Result<(Bytes, MessageFacts), Fault> {
         let line_end = self.take_mended(self.line_ends.finish())?;
         let last = self.header.finish();
@@ -164,7 +164,7 @@ impl Intake {
 mod tests {
     use super::*;
 
-    /// What is kept of a message that comes in pieces.
+    /// Feeds `message` in pieces and returns the bytes to store.
     fn take(message: &[u8], bytes_max: u64, step: usize) -> Result<(Vec<u8>, MessageFacts), Fault> {
         let (mut intake, mut kept) = (Intake::new(bytes_max), Vec::new());
         for piece in message.chunks(step) {
@@ -242,7 +242,7 @@ mod tests {
             "x".repeat(999),
             "x".repeat(1 << 20)
         );
-        // The second step cuts a line end in two.
+        // The second step size splits a line ending.
         for step in [100, 1_001, 1 << 21] {
             for message in [&message, &message.replace('\r', "")] {
                 assert_eq!(check(message.as_bytes(), 1 << 30, step).unwrap().long_lines, 2);

@@ -1,11 +1,11 @@
-//! SMTP (RFC 5321), LMTP (RFC 2033) and submission (RFC 6409) as a server speaks them: bytes in, events and replies
-//! out. It owns grammar, states and limits, does no I/O, reads no clock, and never holds a whole message.
+//! The server side of SMTP (RFC 5321), LMTP (RFC 2033) and submission (RFC 6409): bytes in, events and replies out. It implements
+//! the grammar, states and limits. It does no I/O, reads no clock, and never buffers a whole message.
 //!
 //! Extensions: PIPELINING (RFC 2920), SIZE (RFC 1870), 8BITMIME (RFC 6152), CHUNKING (RFC 3030, without BINARYMIME),
 //! ENHANCEDSTATUSCODES (RFC 2034), SMTPUTF8 (RFC 6531), STARTTLS (RFC 3207), AUTH (RFC 4954),
 //! DSN (RFC 3461).
 //!
-//! A session drives a [`Server`] as any [`Machine`], and answers its questions. The other side, which sends mail, is [`client`].
+//! A session drives a [`Server`] like any other [`Machine`], and answers its questions. [`client`] is the sending side.
 //!
 //! Must not know: which addresses exist, where messages go, what a database or a socket is.
 

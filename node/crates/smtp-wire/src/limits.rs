@@ -1,4 +1,4 @@
-//! Every bound of an SMTP or LMTP connection, in one place, with the relations between them proved.
+//! All limits of an SMTP or LMTP connection. Compile-time assertions check the relations between them.
 
 use std::time::Duration;
 
@@ -10,11 +10,11 @@ pub const COMMAND_BYTES_MAX: usize = 2_048;
 /// Longest line of an AUTH exchange in octets, CR LF included. RFC 4954 4 asks for 12,288; tokens that list groups need more.
 pub const AUTH_LINE_BYTES_MAX: usize = 32 << 10;
 
-/// Most bytes of input that wait in the machine, behind an unanswered command or for the end of a line. When full, the
-/// machine takes nothing more and the client feels it through TCP.
+/// Maximum bytes of input buffered behind an unanswered command, or while waiting for the end of a line. When the buffer is full,
+/// TCP applies backpressure to the client.
 pub const INPUT_BYTES_MAX: usize = 64 << 10;
 
-/// Longest name that a client gives itself, in octets (RFC 5321 4.5.3.1.2).
+/// Longest HELO name, in octets (RFC 5321 4.5.3.1.2).
 pub const HELLO_BYTES_MAX: usize = 255;
 
 /// Longest value of ENVID, in octets (RFC 3461 4.4).
@@ -26,82 +26,81 @@ pub const ORIGINAL_RECIPIENT_BYTES_MAX: usize = 500;
 /// Longest reply line in octets, CR LF included (RFC 5321 4.5.3.1.5); longer texts are continued on the next line.
 pub const REPLY_LINE_BYTES_MAX: usize = 512;
 
-/// Most text that a reply carries in octets. What is longer is cut off.
+/// Longest reply text in octets. Longer text is truncated.
 pub const REPLY_TEXT_BYTES_MAX: usize = 4_096;
 
 /// Recipients of one transaction (RFC 5321 4.5.3.1.8 asks for 100 at least); further ones get 452 4.5.3.
 pub const RECIPIENTS_MAX: usize = 1_000;
 
-/// Refused recipients of one connection: who guesses names is cut off here.
+/// Rejected recipients per connection. This disconnects clients that guess addresses.
 pub const REFUSED_RECIPIENTS_MAX: u32 = 100;
 
 /// Transactions of one connection; the next MAIL gets 421.
 pub const TRANSACTIONS_MAX: u32 = 10_000;
 
-/// Malformed or misplaced commands of one connection, then 421.
+/// Malformed or out-of-sequence commands per connection, then 421.
 pub const ERRORS_MAX: u32 = 20;
 
-/// Unknown commands of one connection, then 421: few, since they come from programs that speak something else.
+/// Unknown commands per connection, then 421. Low, because they come from programs that speak another protocol.
 pub const UNKNOWN_COMMANDS_MAX: u32 = 5;
 
-/// Failed log-ins of one connection, then 421.
+/// Failed logins per connection, then 421.
 pub const AUTH_FAILURES_MAX: u32 = 3;
 
-/// Commands in a row that lead to no message (EHLO, RSET, NOOP, VRFY, HELP), then 421.
+/// Consecutive commands that lead to no message (EHLO, RSET, NOOP, VRFY, HELP), then 421.
 pub const FRUITLESS_COMMANDS_MAX: u32 = 1_000;
 
-/// Most CRs before an LF that count as one line end. Each program that converts a text once too often adds one.
+/// Maximum CRs before an LF that count as one line ending. Each redundant newline conversion adds one.
 pub const LINE_END_CRS_MAX: usize = 8;
 
-/// Received fields that a message may carry; one more is taken for a loop (RFC 5321 6.3).
+/// Received fields that a message may carry. More are treated as a mail loop (RFC 5321 6.3).
 pub const RECEIVED_FIELDS_MAX: u32 = 100;
 
-/// Longest line in octets that RFC 5322 2.1.1 lets programs write. Longer ones are counted and kept: they come in real
-/// messages (a whole attachment on one line is not rare), and nothing here or behind holds a line in memory, so the
-/// size of the message is the only bound.
+/// Longest line in octets that RFC 5322 2.1.1 lets programs write. Longer lines are counted but accepted, because real messages
+/// have them: a whole attachment on one line is not rare. Nothing here or downstream buffers a whole line, so the message size is
+/// the only limit.
 pub const LINE_BYTES_ADVISED: usize = 998;
 
-/// Bytes of refused messages that one connection may go on sending before it is closed.
+/// Bytes of rejected messages that one connection may send before it is closed.
 pub const DISCARDED_BYTES_MAX: u64 = 512 << 20;
 
 /// Message bytes that one event carries at most.
 pub const CHUNK_BYTES_MAX: usize = INPUT_BYTES_MAX;
 
-/// How long a client may take for its next command, and for one line from its first byte to its last
-/// (RFC 5321 4.5.3.2.7).
+/// Timeout for a client's next command, and for one line from its first byte to its last (RFC 5321 4.5.3.2.7).
 pub const COMMAND_TIMEOUT: Duration = Duration::from_mins(5);
 
-/// How long a client may pause within a message (RFC 5321 4.5.3.2.5).
+/// Inactivity timeout within a message (RFC 5321 4.5.3.2.5).
 pub const DATA_TIMEOUT: Duration = Duration::from_mins(3);
 
-/// How long a client may take for one whole message: 64 MiB at 32 kbit/s. The machine applies it to each DATA and BDAT
-/// command, refused ones included. The session applies it to all chunks of a message together.
+/// Timeout for one whole message: enough for 64 MiB at 32 kbit/s. The state machine applies it to each DATA and BDAT command,
+/// including rejected ones. The session applies it to all chunks of a message together.
 pub const MESSAGE_TIMEOUT: Duration = Duration::from_hours(6);
 
-/// By when the reply after the end of data is sent, 451 if nothing better is known. Screening adds its own time: up to 40 s for the
-/// DNS, or 20 s for the client's name and then the timeout of a filter, whichever is longer. Senders wait ten minutes
-/// (RFC 5321 4.5.3.2.6), but each second of it is one in which the connection can break and the message be sent twice.
+/// Deadline for the reply after the end of data. The reply is 451 if the outcome is still unknown. Screening adds its own time:
+/// up to 40 s for the DNS, or 20 s for the client's name and then the timeout of a filter, whichever is longer. Senders wait ten
+/// minutes (RFC 5321 4.5.3.2.6), but during any wait the connection can break, and the message is then sent twice.
 pub const FINAL_REPLY_TIME_MAX: Duration = Duration::from_secs(30);
 
-/// How long the client waits for a greeting, or for the replies to its commands (RFC 5321 4.5.3.2).
+/// The SMTP client's timeout for a greeting, or for the replies to its commands (RFC 5321 4.5.3.2).
 pub const REPLY_WITHIN: Duration = Duration::from_mins(5);
 
-/// How long it waits for the reply to a whole message. To give up earlier would send it twice (RFC 5321 4.5.3.2.6).
+/// The SMTP client's timeout for the reply to a whole message. Giving up earlier would send it twice (RFC 5321 4.5.3.2.6).
 pub const FINAL_REPLY_WITHIN: Duration = Duration::from_mins(10);
 
 /// Longest reply that the client reads, in octets, all lines together.
 pub const REPLY_READ_BYTES_MAX: usize = 16 << 10;
 
-/// Octets of a reply that are kept for the queue, the log and notices.
+/// Octets of a reply that are retained for the queue, the log and DSNs.
 pub const REPLY_KEPT_BYTES_MAX: usize = 512;
 
 /// Longest AUTH command that the client sends with an initial response, CR LF included (RFC 4954 4).
 pub const AUTH_SENT_BYTES_MAX: usize = 512;
 
-/// Recipients that the client names in one transaction: what every server takes (RFC 5321 4.5.3.1.8).
+/// Recipients that the client sends in one transaction: the number that every server must accept (RFC 5321 4.5.3.1.8).
 pub const RECIPIENTS_SENT_MAX: usize = 100;
 
-/// Octets of a message that the client gathers before it writes them, or makes a chunk of them.
+/// Octets of a message that the client buffers before it writes them or sends them as a chunk.
 pub const SENT_AT_ONCE_BYTES: usize = 64 << 10;
 
 /// Chunks that the client sends ahead of their replies, if the server has PIPELINING.

@@ -1,31 +1,31 @@
-//! Mends the line ends of a message that streams in: scripts and devices write them wrongly, and to refuse such mail loses it.
+//! Repairs the line endings of a streamed message. Scripts and devices get them wrong, and rejecting such mail would lose it.
 //!
-//! | what came | what is kept |
+//! | input | output |
 //! |---|---|
 //! | LF alone, or several CR and an LF | CR LF |
-//! | CR alone, before the first empty line | a blank: a relay has checked the header, and must have seen every field of it |
-//! | CR alone, behind that line or at the very end | CR LF |
+//! | CR alone, before the first empty line | a space: a relay has checked the header, and must have seen every field of it |
+//! | CR alone, after that line or at the very end | CR LF |
 //!
 //! Invariants
-//! - CR and LF leave only as a pair, however the input is cut.
-//! - No command is smuggled: the end of the data was found before, in the bytes as they came.
+//! - CR and LF are emitted only as a pair, for any chunking of the input.
+//! - SMTP smuggling is impossible, because the end of the data was already found in the unrepaired bytes.
 
 use bytes::{BufMut, Bytes, BytesMut};
 use memchr::memchr2;
 
 use crate::limits::LINE_END_CRS_MAX;
 
-/// Mends one message.
+/// Repairs the line endings of one message.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LineEnds {
-    /// CRs that wait until it is known whether an LF follows.
+    /// CRs that are buffered until it is known whether an LF follows.
     held: usize,
     line_has_text: bool,
     is_in_body: bool,
 }
 
 impl LineEnds {
-    /// Takes next bytes in which CR and LF come only as pairs. Returns false if they need [`Self::mend`] all the same.
+    /// Fast path for bytes in which CR and LF occur only as pairs. Returns false if they still need [`Self::mend`].
     pub(crate) fn pass(&mut self, sound: &[u8]) -> bool {
         if self.held == 0 {
             self.look_for_body(sound);
@@ -33,7 +33,7 @@ impl LineEnds {
         self.held == 0
     }
 
-    /// Takes any next bytes, and gives what is known to come next.
+    /// Repairs the next bytes and returns the output that is ready.
     pub(crate) fn mend(&mut self, bytes: &[u8]) -> Bytes {
         let mut out = BytesMut::with_capacity(bytes.len() + self.held);
         let mut rest = bytes;
@@ -56,12 +56,12 @@ impl LineEnds {
         out.freeze()
     }
 
-    /// The message has ended: gives what was held back.
+    /// Ends the message and returns the output for any buffered CRs.
     pub(crate) fn finish(&self) -> Bytes {
         Bytes::from_static(if self.held > 0 { b"\r\n" } else { b"" })
     }
 
-    /// Whether the empty line after the header has been given.
+    /// Whether the empty line after the header has been emitted.
     pub(crate) fn is_in_body(&self) -> bool {
         self.is_in_body
     }

@@ -1,14 +1,14 @@
 //! Reads the paths of MAIL and RCPT (RFC 5321 4.1.2), with UTF-8 (RFC 6531 3.3).
 //!
-//! Lenient where others are: dots may stand anywhere in an unquoted local part, since whole providers once gave out such
-//! addresses; brackets may be missing, and a name may stand alone, as old devices have it. Source routes are read and dropped
-//! (RFC 5321 appendix C).
+//! Lenient where other servers are. Dots may appear anywhere in an unquoted local part, because some providers once issued such
+//! addresses. Brackets or the domain may be missing, as old devices send them. Source routes are parsed and dropped (RFC 5321
+//! appendix C).
 
 use std::net::IpAddr;
 
 use mail_model::{Domain, Host, LOCAL_BYTES_MAX, Mailbox, is_atom_byte};
 
-/// What stood between the angle brackets, or before a space.
+/// A path, written in angle brackets or terminated by a space.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Path {
     Null,
@@ -18,7 +18,7 @@ pub(crate) enum Path {
     Mailbox(Mailbox),
 }
 
-/// What was read is no path.
+/// The input is not a valid path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct BadPath;
 
@@ -41,7 +41,7 @@ pub(crate) fn read_path(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     }
 }
 
-/// Reads what may stand between brackets, and returns what follows it.
+/// Parses the content of the brackets, and returns the remaining input.
 fn read_inside(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     let (local, rest) = read_local(skip_source_route(input)?)?;
     let Some(rest) = rest.strip_prefix(b"@") else {

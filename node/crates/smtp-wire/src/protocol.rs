@@ -1,4 +1,4 @@
-//! What a connection speaks, as header fields and logs name it.
+//! The protocol name of a connection, for header fields and logs.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use std::fmt;
 pub struct Protocol {
     /// LMTP.
     pub is_lmtp: bool,
-    /// The client said EHLO. LMTP always counts as extended.
+    /// The client sent EHLO. LMTP always counts as extended.
     pub is_extended: bool,
     /// TLS.
     pub is_encrypted: bool,
@@ -19,7 +19,7 @@ pub struct Protocol {
 
 impl fmt::Display for Protocol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // RFC 3848 has no name for plain SMTP with TLS or AUTH, both of which take EHLO.
+        // RFC 3848 has no name for plain SMTP with TLS or AUTH, both of which require EHLO.
         f.write_str(match (self.is_lmtp, self.is_extended) {
             (true, _) if self.is_utf8 => "UTF8LMTP",
             (false, _) if self.is_utf8 => "UTF8SMTP",

@@ -1,5 +1,5 @@
-//! Every reply that is sent, so that one thing is said in one way (RFC 5321 4.2.2, RFC 3463). First those of the
-//! machine itself, then those with which the session answers for the cluster.
+//! All replies that the server sends, in one place for consistent wording (RFC 5321 4.2.2, RFC 3463). The state machine's own
+//! replies come first, then those that the session sends for the cluster.
 
 use line_wire::Fault;
 
@@ -92,12 +92,12 @@ pub(crate) fn control_character() -> Reply {
     Reply::new(500, Detail(5, 2), "a command holds no control characters")
 }
 
-/// Without an enhanced code, being an answer to HELO, EHLO or LHLO (RFC 2034 3).
+/// Has no enhanced code, because it replies to HELO, EHLO or LHLO (RFC 2034 3).
 pub(crate) fn bad_hello() -> Reply {
     Reply::plain(501, "say your name")
 }
 
-/// Without an enhanced code, being an answer to HELO, EHLO or LHLO (RFC 2034 3).
+/// Has no enhanced code, because it replies to HELO, EHLO or LHLO (RFC 2034 3).
 pub(crate) fn wrong_hello(expected: &str) -> Reply {
     Reply::plain(500, &format!("this port wants {expected}"))
 }
@@ -248,13 +248,13 @@ pub fn too_many_connections() -> Reply {
     Reply::new(421, Detail(7, 0), "too many connections, try later")
 }
 
-/// The message is committed under `id`, which the delivery log knows.
+/// The message is committed under `id`, which appears in the delivery log.
 #[must_use]
 pub fn delivered(id: &str) -> Reply {
     Reply::new(250, Detail(0, 0), &format!("delivered as {id}"))
 }
 
-/// The message is committed to a queue under `id`; every recipient will have it or its sender a notice (DESIGN M13).
+/// The message is committed to a queue under `id`. For each recipient, it will be delivered or bounced (DESIGN M13).
 #[must_use]
 pub fn queued(id: &str) -> Reply {
     Reply::new(250, Detail(0, 0), &format!("queued as {id}"))
@@ -266,19 +266,19 @@ pub fn delivered_before(id: &str) -> Reply {
     Reply::new(250, Detail(0, 0), &format!("delivered before as {id}"))
 }
 
-/// Nobody has this address.
+/// The address does not exist.
 #[must_use]
 pub fn no_such_recipient() -> Reply {
     Reply::new(550, Detail(1, 1), "no such recipient here")
 }
 
-/// The account exists and takes no mail.
+/// The account exists but does not accept mail.
 #[must_use]
 pub fn recipient_disabled() -> Reply {
     Reply::new(550, Detail(2, 1), "the recipient takes no mail")
 }
 
-/// The transaction has as many recipients as it may have (RFC 5321 4.5.3.1.10).
+/// The transaction has reached its recipient limit (RFC 5321 4.5.3.1.10).
 #[must_use]
 pub fn too_many_recipients() -> Reply {
     Reply::new(
@@ -288,13 +288,13 @@ pub fn too_many_recipients() -> Reply {
     )
 }
 
-/// No room in the recipient's quota; users make room, so the sender may try again.
+/// The recipient is over quota. The failure is temporary, because the user can free space.
 #[must_use]
 pub fn over_quota() -> Reply {
     Reply::new(452, Detail(2, 2), "the recipient's mailbox is full")
 }
 
-/// The message is larger than all that the recipient may ever hold.
+/// The message is larger than the recipient's entire quota.
 #[must_use]
 pub fn larger_than_quota() -> Reply {
     Reply::new(
@@ -304,13 +304,13 @@ pub fn larger_than_quota() -> Reply {
     )
 }
 
-/// The domain is not of this cluster, and the client may not send elsewhere.
+/// The domain is not local, and the client may not relay.
 #[must_use]
 pub fn relay_refused() -> Reply {
     Reply::new(550, Detail(7, 1), "mail to other sites is not accepted here")
 }
 
-/// The client has logged in, but this cluster sends nothing to other sites.
+/// The client has logged in, but this cluster has no outbound delivery.
 #[must_use]
 pub fn no_way_out() -> Reply {
     Reply::new(
@@ -320,7 +320,7 @@ pub fn no_way_out() -> Reply {
     )
 }
 
-/// The recipient is in no domain that mail is sent to.
+/// The recipient's domain is not a valid destination for outbound mail.
 #[must_use]
 pub fn no_such_destination() -> Reply {
     Reply::new(550, Detail(1, 2), "the address needs a full domain name after its @")
@@ -342,13 +342,13 @@ pub fn forwarding_loop() -> Reply {
     )
 }
 
-/// The sender is none of the account's addresses.
+/// The envelope sender is not one of the account's addresses.
 #[must_use]
 pub fn sender_not_owned() -> Reply {
     Reply::new(553, Detail(7, 1), "the sender is none of your addresses")
 }
 
-/// The From field names somebody whom the account may not send as.
+/// The From field has an address that the account may not send as.
 #[must_use]
 pub fn from_not_owned() -> Reply {
     Reply::new(550, Detail(7, 1), "you may not send as the address in the From field")
@@ -360,7 +360,7 @@ pub fn header_too_large() -> Reply {
     Reply::new(552, Detail(3, 4), "the header of the message is too large")
 }
 
-/// The domain of the author disowns the message (RFC 7372).
+/// The author's domain does not authenticate the message (RFC 7372).
 #[must_use]
 pub fn forged() -> Reply {
     Reply::new(
@@ -370,7 +370,7 @@ pub fn forged() -> Reply {
     )
 }
 
-/// A DNS block list has the client.
+/// The client is on a DNS block list.
 #[must_use]
 pub fn client_listed() -> Reply {
     Reply::new(550, Detail(7, 1), "your address is on a block list")
@@ -406,19 +406,19 @@ pub fn try_later() -> Reply {
     Reply::new(451, Detail(3, 0), "not stored for now, try later")
 }
 
-/// The shelves have no room.
+/// The shelves have no free space.
 #[must_use]
 pub fn no_space() -> Reply {
     Reply::new(452, Detail(3, 1), "no space for now, try later")
 }
 
-/// Unfinished messages hold all the memory or disk that they may.
+/// Incomplete messages have used up their memory or disk limit.
 #[must_use]
 pub fn too_many_messages_at_once() -> Reply {
     Reply::new(452, Detail(3, 1), "too many messages are arriving at once, try later")
 }
 
-/// The network or account has used up its allowance of messages or bytes.
+/// The network or account has exceeded its rate limit for messages or bytes.
 #[must_use]
 pub fn too_much_mail() -> Reply {
     Reply::new(
@@ -428,7 +428,7 @@ pub fn too_much_mail() -> Reply {
     )
 }
 
-/// The account has all the connections that it may have.
+/// The account has reached its connection limit.
 #[must_use]
 pub fn too_many_account_connections() -> Reply {
     Reply::new(
@@ -450,7 +450,7 @@ pub fn bad_token() -> Reply {
     Reply::new(535, Detail(7, 8), "the token is not valid")
 }
 
-/// The channel binding of SCRAM does not fit the connection.
+/// The SCRAM channel binding does not match the connection.
 #[must_use]
 pub fn bad_binding() -> Reply {
     Reply::new(535, Detail(7, 8), "the channel binding does not fit this connection")

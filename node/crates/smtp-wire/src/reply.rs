@@ -1,7 +1,7 @@
 //! Replies and their form on the wire (RFC 5321 4.2), with enhanced codes (RFC 2034, RFC 3463).
 //!
-//! Invariants: the class of an enhanced code is that of the reply code; a text holds printable ASCII only, so that
-//! nothing from outside can begin a new reply; no line is over the limit.
+//! Invariants: the class of an enhanced code matches the reply code. The text is printable ASCII, so untrusted input cannot
+//! inject a reply. No line exceeds the length limit.
 
 use bytes::{BufMut, BytesMut};
 
@@ -24,9 +24,8 @@ pub struct Reply {
 }
 
 impl Reply {
-    /// A reply with an enhanced code. Whatever in `text` is not printable ASCII becomes `?`; line feeds and an
-    /// overlong line begin a further line of the same reply. Called by the catalogue alone (`replies.rs`), with the
-    /// codes of RFC 5321 4.2.2.
+    /// A reply with an enhanced code. Characters in `text` other than printable ASCII become `?`. Line feeds and overlong lines
+    /// start a new line of the same reply. Only the catalogue (`replies.rs`) calls this, with the codes of RFC 5321 4.2.2.
     pub(crate) fn new(code: u16, detail: Detail, text: &str) -> Self {
         let detail = Some(detail);
         let lines = lines_of(text);

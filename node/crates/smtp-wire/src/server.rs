@@ -1,8 +1,8 @@
-//! The machine of one connection: bytes in, events and replies out.
+//! The state machine of one connection: bytes in, events and replies out.
 //!
 //! Invariants: those of [`Lines`], and a transaction exists only after a greeting and an accepted MAIL.
 //!
-//! Must not know: sockets, clocks, who exists, where messages go.
+//! Must not know: sockets, clocks, which recipients exist, where messages go.
 
 mod dispatch;
 mod login;
@@ -31,7 +31,7 @@ static RULES: Rules = Rules {
     auth_line_bytes_max: AUTH_LINE_BYTES_MAX,
     auth_verb: "AUTH ",
     input_bytes_max: INPUT_BYTES_MAX,
-    // Replies are short: the input bounds them.
+    // Replies are short, so the input limit bounds them.
     output_bytes_pause: usize::MAX,
     errors_max: ERRORS_MAX,
     unknown_commands_max: UNKNOWN_COMMANDS_MAX,
@@ -48,14 +48,14 @@ pub struct Server {
     hello: Option<Hello>,
     is_authenticated: bool,
     offers_dsn: bool,
-    /// Whether the last MAIL said SMTPUTF8.
+    /// Whether the last MAIL had the SMTPUTF8 parameter.
     is_utf8: bool,
     transaction: Option<Transaction>,
     tally: Tally,
     is_final_reply_unseen: bool,
 }
 
-/// What is read other than lines.
+/// The message data that is being read instead of command lines.
 #[derive(Debug)]
 enum Body {
     Data(DotDecoder),
@@ -68,11 +68,11 @@ struct Chunk {
     bytes: u64,
     left: u64,
     is_last: bool,
-    /// The chunk belongs to no message that could be stored: it is swallowed, and this is said.
+    /// If set, the chunk belongs to no message that can be stored. It is discarded, and this reply is sent.
     refusal: Option<Reply>,
 }
 
-/// What the session has been asked.
+/// The pending question to the session.
 #[derive(Debug)]
 enum Question {
     Mail,
@@ -88,16 +88,15 @@ enum Question {
 /// From an accepted MAIL to the end of its message, or RSET.
 #[derive(Debug, Default)]
 struct Transaction {
-    /// Accepted ones.
+    /// The number of accepted recipients.
     recipients: usize,
-    /// The message, once its first byte may come.
+    /// The message validator, from when data may begin.
     intake: Option<Intake>,
-    /// Why the message has failed. Stays until the transaction ends, for BDAT chunks that are under way
-    /// (RFC 3030 2).
+    /// Why the message has failed. Kept until the transaction ends, for BDAT chunks that are in flight (RFC 3030 2).
     failure: Option<Reply>,
 }
 
-/// What one connection has used up of the limits that only SMTP has.
+/// One connection's counters for the SMTP-specific limits.
 #[derive(Debug, Default)]
 struct Tally {
     refused_recipients: u32,
@@ -192,7 +191,7 @@ impl Machine for Server {
 }
 
 impl Server {
-    /// A connection that has just been opened; the greeting waits in the output.
+    /// Creates the state of a new connection, with the greeting in the output.
     #[must_use]
     pub fn new(config: Config, now: Instant) -> Self {
         let service = match config.profile {
@@ -214,15 +213,15 @@ impl Server {
         server
     }
 
-    /// Offers DSN (RFC 3461) from now on. The session then owes the client the notices that it asks for.
+    /// Offers DSN (RFC 3461) from now on. The session must then send the notifications that the client requests.
     pub fn offer_dsn(&mut self) {
         self.offers_dsn = true;
     }
 
-    /// Answers the open question with yes.
+    /// Accepts the pending question.
     ///
     /// # Errors
-    /// When no question is open, or it is [`DataEnd`](Event::DataEnd).
+    /// Fails if no question is pending, or if it is [`DataEnd`](Event::DataEnd).
     pub fn accept(&mut self) -> Result<(), WrongAnswer> {
         match self.lines.question.take() {
             Some(Question::Mail) => self.begin_transaction(),
@@ -239,10 +238,10 @@ impl Server {
         Ok(())
     }
 
-    /// Answers the open question with no. A reply of 421 closes the connection.
+    /// Refuses the pending question. A 421 reply closes the connection.
     ///
     /// # Errors
-    /// When no question is open, it is [`DataEnd`](Event::DataEnd), or the reply is a positive one.
+    /// Fails if no question is pending, if it is [`DataEnd`](Event::DataEnd), or if the reply is positive.
     pub fn refuse(&mut self, reply: Reply) -> Result<(), WrongAnswer> {
         if reply.is_positive() || matches!(self.lines.question, None | Some(Question::Final(_))) {
             return Err(WrongAnswer);
@@ -265,7 +264,7 @@ impl Server {
     /// many answers are still due. The only place where the end of a message is answered with 250.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn conclude(&mut self, reply: &Reply) -> Result<usize, WrongAnswer> {
         let Some(Question::Final(due)) = &mut self.lines.question else {
             return Err(WrongAnswer);
@@ -282,14 +281,14 @@ impl Server {
         Ok(due)
     }
 
-    /// Whether the client has sent nothing since the last reply after data went out: if the connection ends so, the
-    /// client may not have seen that reply, and may send the message again (DESIGN M14).
+    /// Whether the client has sent nothing since the last end-of-data reply was sent. If the connection ends in this state, the
+    /// client may have missed that reply and may resend the message (DESIGN M14).
     #[must_use]
     pub fn is_final_reply_unseen(&self) -> bool {
         self.is_final_reply_unseen
     }
 
-    /// What the client called itself last.
+    /// The client's most recent greeting.
     #[must_use]
     pub fn hello(&self) -> Option<&Hello> {
         self.hello.as_ref()

@@ -8,7 +8,7 @@ use crate::macros::{MacroString, Values, Variable};
 use crate::record::{Mechanism, Prefixes, Qualifier, Record, is_record};
 use crate::{Decision, Dns, Error, Invalid, Sender};
 
-/// What the records of the sender's domain say. `None` if it has no record.
+/// Evaluates the SPF policy of the sender's domain. Returns `None` if the domain has no record.
 ///
 /// # Errors
 /// When the DNS fails, or the records are invalid.
@@ -33,7 +33,7 @@ pub async fn check<D: Dns>(dns: &D, sender: Sender<'_>) -> Result<Option<Decisio
 
 type Evaluated<T, D> = Result<T, Error<<D as Dns>::Error>>;
 
-/// One check, with all the records that it includes. An error ends it, however deep it is.
+/// The state of one check, across all included records. An error at any depth ends the check.
 struct Evaluation<'a, D> {
     dns: &'a D,
     sender: Sender<'a>,
@@ -118,7 +118,7 @@ impl<D: Dns> Evaluation<'_, D> {
             }
             Mechanism::Ptr(target) => {
                 let target = self.target(target.as_ref(), domain).await?;
-                // A failure of the DNS is no error here (section 5.5).
+                // A DNS failure is not an error here (section 5.5).
                 let Ok(mut names) = self.dns.names(client).await else {
                     return Ok(false);
                 };
@@ -163,7 +163,7 @@ impl<D: Dns> Evaluation<'_, D> {
         Ok(false)
     }
 
-    /// The first name that leads back to the client.
+    /// The first name that resolves back to the client's address.
     async fn first_validated(&self, names: Vec<String>) -> Option<String> {
         let client = self.sender.client;
         for name in names {
@@ -183,7 +183,7 @@ impl<D: Dns> Evaluation<'_, D> {
         self.first_validated(names).await
     }
 
-    /// Counts a term that asks the DNS, and returns the name that it asks for.
+    /// Counts a term that needs a DNS lookup, and returns the name to look up.
     async fn target(&mut self, target: Option<&MacroString<'_>>, domain: &str) -> Result<String, Invalid> {
         let uses = |variable| target.is_some_and(|target| target.uses(variable));
         let needs_ptr = uses(Variable::ValidatedName);
@@ -206,7 +206,7 @@ impl<D: Dns> Evaluation<'_, D> {
         }
     }
 
-    /// Counts the term for `name` if it has found nothing.
+    /// Counts a void lookup for `name` if `records` is empty.
     fn count_void<T>(&mut self, records: &[T], name: &str) -> Result<(), Invalid> {
         self.void_terms += usize::from(records.is_empty());
         match self.void_terms > SPF_VOID_TERMS_MAX {
@@ -216,7 +216,7 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 }
 
-/// Whether the DNS can have it. Any other name matches nothing, and is not looked up (section 4.8).
+/// Whether `name` is a valid DNS name. An invalid name matches nothing and is not looked up (section 4.8).
 fn is_name(name: &str) -> bool {
     name.split('.').all(|label| (1..=63).contains(&label.len()))
 }

@@ -1,13 +1,13 @@
-//! SPF (RFC 7208): whether a domain lets a client send its mail. The node checks senders with it, and the tool checks the
-//! records of the site.
+//! SPF (RFC 7208): whether a domain authorizes a client to send its mail. The node uses it to check senders, and the command-line
+//! tool to check the site's own records.
 //!
 //! `record` and `macros` parse, and `check` evaluates. Explanations (`exp=`) are parsed, but not fetched.
 //!
 //! Invariants
-//! - A record is parsed whole before any of its terms counts. One syntax error makes all of it a permanent error.
-//! - `limits` bounds the questions of one check, whatever the records say.
+//! - A record is parsed completely before any term is evaluated. One syntax error makes the whole record a permanent error.
+//! - `limits` bounds the DNS queries of one check, for any records.
 //!
-//! Must not know: sockets and clocks. The caller supplies the DNS, and its timeout.
+//! Must not know: sockets and clocks. The caller supplies the resolver and its timeout.
 
 mod check;
 pub mod limits;
@@ -20,9 +20,9 @@ pub use self::check::check;
 use self::limits::{SPF_HOSTS_MAX, SPF_RECORD_BYTES_MAX, SPF_TERMS_MAX, SPF_VOID_TERMS_MAX};
 pub use self::record::Qualifier;
 
-/// The DNS. Names are in lower case, without a final dot. A name that does not exist has no records.
+/// A DNS resolver. Names are in lower case, without a final dot. A name that does not exist has no records.
 pub trait Dns: Sync {
-    /// Why there is no answer.
+    /// Why a lookup failed.
     type Error: Send;
 
     /// The TXT records, each with its strings joined.
@@ -38,7 +38,7 @@ pub trait Dns: Sync {
     fn names(&self, address: IpAddr) -> impl Future<Output = Result<Vec<String>, Self::Error>> + Send;
 }
 
-/// Who sends.
+/// The identity to check.
 #[derive(Clone, Copy, Debug)]
 pub struct Sender<'a> {
     /// The address of the client.
@@ -47,47 +47,47 @@ pub struct Sender<'a> {
     pub hello: &'a str,
     /// The local part in MAIL FROM; `postmaster` for mail from `<>`.
     pub local: &'a str,
-    /// The domain whose record counts, in lower case, without a final dot.
+    /// The domain whose record is evaluated, in lower case, without a final dot.
     pub domain: &'a str,
 }
 
-/// What the records say of a sender.
+/// The SPF result for a sender.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decision {
     /// The result.
     pub qualifier: Qualifier,
     /// The term that matched, as it is written. `None` if none did, which is neutral.
     pub term: Option<String>,
-    /// Whether a macro has used the local part, so that another sender of the domain may get another result.
+    /// Whether a macro used the local part, so that another sender in the domain may get a different result.
     pub depends_on_local_part: bool,
 }
 
-/// Why there is no decision.
+/// Why a check has no result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error<E> {
-    /// `temperror`: the DNS has failed.
+    /// `temperror`: a DNS lookup failed.
     Temporary(E),
     /// `permerror`: the records are invalid.
     Permanent {
         /// What is wrong.
         invalid: Invalid,
-        /// Whether another sender of the domain may get another result. Never so for a syntax error.
+        /// Whether another sender in the domain may get a different result. Always false for a syntax error.
         depends_on_local_part: bool,
     },
 }
 
-/// What is wrong with the records. The texts quote the DNS.
+/// What is wrong with the records. The messages include text from the DNS.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Invalid {
-    /// A term is outside the grammar, or repeats a modifier that may stand once.
+    /// A term violates the grammar, or repeats a modifier that may appear only once.
     #[error("the record of {domain} has the term {term}, which SPF does not allow")]
     Syntax {
-        /// Whose record it is.
+        /// The domain of the record.
         domain: String,
         /// The first such term.
         term: String,
     },
-    /// This domain has so many records.
+    /// This domain has more than one record. Holds their count.
     #[error("{0} has {1} SPF records, and may have one")]
     SeveralRecords(String, usize),
     /// The record of this domain is too long.
@@ -96,10 +96,10 @@ pub enum Invalid {
     /// `include` or `redirect` names this domain, which has no record.
     #[error("it refers to {0}, which has no SPF record")]
     MissingRecord(String),
-    /// The term for this name is one too many.
+    /// The term for this name exceeds the lookup limit.
     #[error("it needs more than {SPF_TERMS_MAX} look-ups, the last for {0}")]
     TooManyLookups(String),
-    /// The term for this name is one too many that finds nothing.
+    /// The term for this name exceeds the void lookup limit.
     #[error("more than {SPF_VOID_TERMS_MAX} of its look-ups find nothing, the last for {0}")]
     TooManyVoidLookups(String),
     /// This domain has too many MX records.

@@ -12,15 +12,15 @@ pub(crate) struct MacroString<'t>(Vec<Piece<'t>>);
 
 enum Piece<'t> {
     Literal(&'t str),
-    /// What `%%`, `%_` or `%-` stands for.
+    /// The expansion of `%%`, `%_` or `%-`.
     Escape(&'static str),
     Macro(Macro<'t>),
 }
 
-/// What stands in `%{...}`.
+/// The content of `%{...}`.
 struct Macro<'t> {
     variable: Variable,
-    /// An upper-case letter asks for URL escapes.
+    /// An upper-case letter requests URL escaping.
     is_escaped: bool,
     /// How many parts are kept, from the right.
     parts: usize,
@@ -92,7 +92,7 @@ impl<'t> MacroString<'t> {
         self.0.iter().any(is_it)
     }
 
-    /// The name to look up: in lower case, without a final dot, and cut from the left until it fits (section 7.3).
+    /// Returns the name to look up: in lower case, without a final dot, and truncated from the left to fit (section 7.3).
     pub(crate) fn expand(&self, values: &Values<'_>) -> String {
         let mut text = String::new();
         for piece in &self.0 {
@@ -132,7 +132,7 @@ impl<'t> Macro<'t> {
             _ => return None,
         };
         let (digits, rest) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));
-        // No number, and one that overflows, both keep all parts.
+        // A missing or overflowing number keeps all parts.
         let parts = digits.parse().unwrap_or(usize::MAX);
         let delimiters = rest.strip_prefix(['r', 'R']).unwrap_or(rest);
         (parts > 0 && delimiters.chars().all(|c| ".-+,/_=".contains(c))).then(|| Self {

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use crate::macros::MacroString;
 
-/// What a match means.
+/// The result when a mechanism matches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Qualifier {
     /// `+`, or none.
@@ -30,7 +30,7 @@ pub(crate) struct Directive<'t> {
     pub(crate) mechanism: Mechanism<'t>,
 }
 
-/// Without a name, a mechanism is about the domain of its record.
+/// A mechanism without a name applies to the domain of its record.
 pub(crate) enum Mechanism<'t> {
     All,
     Include(MacroString<'t>),
@@ -59,7 +59,7 @@ impl Prefixes {
     }
 }
 
-/// Whether a TXT record is one of SPF (section 4.5).
+/// Whether a TXT record is an SPF record (section 4.5).
 pub(crate) fn is_record(text: &str) -> bool {
     let version = text.split(' ').next();
     version.is_some_and(|version| version.eq_ignore_ascii_case("v=spf1"))
@@ -82,7 +82,7 @@ impl<'t> Record<'t> {
                     continue;
                 }
             };
-            // Each of the two may stand once (section 6).
+            // Each of the two may appear only once (section 6).
             if known.replace(MacroString::domain(value).ok_or(term)?).is_some() {
                 return Err(term);
             }
@@ -144,7 +144,7 @@ fn host(text: &str) -> Option<(Option<MacroString<'_>>, Prefixes)> {
     Some((optional_domain(text)?, Prefixes { v4, v6 }))
 }
 
-/// Takes `mark` and a number off the end, if they are there. A name may have slashes of its own. The default is `bits_max`.
+/// Strips a trailing `mark` and prefix length, if present. The name itself may contain slashes. The default is `bits_max`.
 fn split_prefix<'t>(text: &'t str, mark: &str, bits_max: u32) -> Option<(&'t str, u32)> {
     let is_number = |digits: &str| !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
     let Some((front, digits)) = text.rsplit_once(mark).filter(|(_, digits)| is_number(digits)) else {

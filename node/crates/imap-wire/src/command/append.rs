@@ -1,4 +1,4 @@
-//! APPEND (RFC 3501 6.3.11) of one message or several (MULTIAPPEND, RFC 3502 6.3.11): all that stands before each of them.
+//! APPEND (RFC 3501 6.3.11) and MULTIAPPEND (RFC 3502 6.3.11): parses the arguments that precede each message.
 
 use mail_model::{FlagSet, InternalDate, MailboxName};
 
@@ -9,35 +9,35 @@ use crate::tag::Tag;
 /// The verb, in upper case.
 pub(crate) const VERB: &str = "APPEND";
 
-/// An announced command, with its first message, which is not yet sent.
+/// An APPEND command, parsed up to its first message, which the client has not sent yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Append {
-    /// The tag to answer under.
+    /// The tag for the response.
     pub tag: Tag,
-    /// Where to.
+    /// The destination mailbox.
     pub mailbox: MailboxName,
-    /// The client's text for that name, if it is not the normal form.
+    /// The client's spelling of the name, if it differs from the normalized form.
     pub spelling: Option<Box<str>>,
     /// The first message; others may follow it.
     pub message: AppendMessage,
 }
 
-/// What is said of a message before it is sent.
+/// The arguments that precede a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AppendMessage {
-    /// With which flags; `None` without a list, which means the same as an empty one.
+    /// The flags to set. `None` if the list is absent, which is equivalent to an empty list.
     pub flags: Option<FlagSet>,
-    /// With which INTERNALDATE; else the time of arrival.
+    /// The INTERNALDATE. Defaults to the time of arrival.
     pub date: Option<InternalDate>,
-    /// Octets of the message, at least one.
+    /// Message size in octets, at least one.
     pub size: u64,
-    /// The client says that its header may have UTF-8 (RFC 6855 4).
+    /// The client declares that the header may contain UTF-8 (RFC 6855 4).
     pub is_utf8: bool,
-    /// It comes as `literal8` (RFC 3516 4.4).
+    /// The message is sent as `literal8` (RFC 3516 4.4).
     pub is_binary: bool,
 }
 
-/// What the arguments before a literal announce.
+/// What an announced literal of APPEND contains.
 pub(crate) enum Announced {
     /// The literal is the name of the mailbox.
     MailboxName,
@@ -45,7 +45,7 @@ pub(crate) enum Announced {
     Message(GivenName, AppendMessage),
 }
 
-/// Reads the arguments of APPEND as far as the literal of `marker`, with which they end.
+/// Parses the arguments of APPEND up to the literal of `marker`, which ends them.
 pub(crate) fn read_announced(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Parse<Announced> {
     cursor.space()?;
     if cursor.position() == marker.start {
@@ -55,7 +55,7 @@ pub(crate) fn read_announced(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> 
     read_message(cursor, marker).map(|message| Announced::Message(mailbox, message))
 }
 
-/// Reads `append-message` (RFC 3502 7) as far as the literal of `marker`, with which it ends.
+/// Parses `append-message` (RFC 3502 7) up to the literal of `marker`, which ends it.
 pub(crate) fn read_message(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Parse<AppendMessage> {
     cursor.space()?;
     let flags = match cursor.peek() {

@@ -1,6 +1,6 @@
 //! AUTHENTICATE (RFC 3501 6.2.2) with initial response (RFC 4959), and the lines of its exchange.
 //!
-//! Must not know: what a mechanism says. The session reads responses and makes challenges.
+//! Must not know: the contents of a mechanism's messages. The session parses responses and creates challenges.
 
 use std::fmt;
 
@@ -11,12 +11,12 @@ use crate::limits::MECHANISM_BYTES_MAX;
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
-/// What the client answers in a SASL exchange, freed of base64. Never printed.
+/// A client's SASL response, decoded from base64. Never printed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AuthResponse(Vec<u8>);
 
 impl AuthResponse {
-    /// The octets, for the one place that reads them.
+    /// Returns the secret octets, for the one caller that parses them.
     #[must_use]
     pub fn expose(&self) -> &[u8] {
         &self.0
@@ -34,7 +34,7 @@ impl fmt::Debug for AuthResponse {
 pub struct Authenticate {
     /// The name of the mechanism, in upper case.
     pub mechanism: String,
-    /// What would be the answer to an empty first challenge; `=` on the wire is an empty one.
+    /// The initial response, which answers an empty first challenge. `=` on the wire means an empty response.
     pub initial: Option<AuthResponse>,
 }
 

@@ -1,4 +1,4 @@
-//! COPY (RFC 3501 6.4.7) and MOVE (RFC 6851), which differ in nothing but their name.
+//! COPY (RFC 3501 6.4.7) and MOVE (RFC 6851), which have the same syntax.
 
 use mail_model::MailboxName;
 
@@ -9,11 +9,11 @@ use crate::syntax::{Cursor, Naming, SequenceSet, read_mailbox, read_sequence_set
 /// The arguments of COPY or MOVE.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CopyCommand {
-    /// What the numbers are.
+    /// Whether `set` holds sequence numbers or UIDs.
     pub numbering: Numbering,
-    /// Which messages.
+    /// The messages to copy or move.
     pub set: SequenceSet,
-    /// Where to.
+    /// The destination mailbox.
     pub mailbox: MailboxName,
 }
 

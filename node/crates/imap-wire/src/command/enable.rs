@@ -1,4 +1,4 @@
-//! ENABLE (RFC 5161). Names that are unknown, or need no enabling, are passed over.
+//! ENABLE (RFC 5161). Capabilities that are unknown or need no enabling are ignored.
 
 use crate::refusal::Parse;
 use crate::syntax::Cursor;

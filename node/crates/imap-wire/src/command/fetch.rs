@@ -11,13 +11,13 @@ use crate::syntax::{Cursor, SequenceSet, read_sequence_set};
 /// The arguments of FETCH.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fetch {
-    /// What the numbers are. With UIDs every answer has its UID, asked for or not.
+    /// Whether `set` holds sequence numbers or UIDs. With UIDs, every response includes the UID even if it was not requested.
     pub numbering: Numbering,
-    /// Which messages.
+    /// The messages to fetch.
     pub set: SequenceSet,
-    /// What of them, each once, at least one; macros are resolved.
+    /// The data items: at least one, without duplicates, with macros expanded.
     pub items: Vec<FetchItem>,
-    /// CHANGEDSINCE (RFC 7162 3.1.4.1): only messages with a higher MODSEQ. `items` has MODSEQ then.
+    /// CHANGEDSINCE (RFC 7162 3.1.4.1): only messages with a higher MODSEQ. If set, `items` includes MODSEQ.
     pub changed_since: Option<ModSeq>,
     /// VANISHED (RFC 7162 3.2.6); only with UIDs and `changed_since`.
     pub vanished: bool,
@@ -25,7 +25,7 @@ pub struct Fetch {
     pub window: Option<Window>,
 }
 
-/// One thing about a message.
+/// A FETCH data item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FetchItem {
     /// FLAGS
@@ -61,17 +61,17 @@ pub enum FetchItem {
 /// Octets of a message: `BODY[…]`, `BODY.PEEK[…]` and the RFC822 forms.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SectionItem {
-    /// Which octets.
+    /// The section to return.
     pub section: Section,
-    /// Which range of them; else all.
+    /// The octet range. `None` means the whole section.
     pub partial: Option<Partial>,
-    /// Whether `\Seen` stays as it is.
+    /// If true, `\Seen` is not set.
     pub peek: bool,
-    /// What the answer calls them.
+    /// The item name to use in the response.
     pub form: SectionForm,
 }
 
-/// Under which name octets are asked for and answered.
+/// The item name under which a section is requested and returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SectionForm {
     /// `BODY[…]`
@@ -87,7 +87,7 @@ pub enum SectionForm {
 }
 
 impl Fetch {
-    /// Whether it sets `\Seen` on what it returns.
+    /// Whether the command sets `\Seen` on the messages that it returns.
     #[must_use]
     pub fn sets_seen(&self) -> bool {
         let sets_seen = |item: &FetchItem| matches!(item, FetchItem::Section(section) if !section.peek);
@@ -139,7 +139,7 @@ fn read_modifier(cursor: &mut Cursor<'_>, fetch: &mut Fetch) -> Parse<()> {
     Ok(())
 }
 
-/// What follows the opening parenthesis of a list of items.
+/// Parses a list of items, after its opening parenthesis.
 pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<Vec<FetchItem>> {
     let mut items = Vec::new();
     loop {
@@ -206,7 +206,7 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
     Ok(item)
 }
 
-/// A list behind PREVIEW may also be the modifiers of the command.
+/// A list after PREVIEW may belong to the command's modifiers instead, so this looks ahead.
 fn read_preview(cursor: &mut Cursor<'_>) -> FetchItem {
     let mut ahead = cursor.clone();
     if ahead.has_more() && ahead.filled_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {

@@ -4,7 +4,7 @@ use crate::limits::{ID_FIELD_BYTES_MAX, ID_PAIRS_MAX, ID_VALUE_BYTES_MAX};
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
-/// What a client says about itself; empty for `NIL`. For the trace, never for decisions.
+/// The client's self-description, empty for `NIL`. Used only for tracing, never for decisions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct IdPairs(pub Vec<(String, Option<String>)>);
 

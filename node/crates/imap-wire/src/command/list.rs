@@ -1,7 +1,6 @@
 //! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and the options of LIST (RFC 5258 3, RFC 5819, RFC 6154 2, RFC 9590).
 //!
-//! The reference is simply put before the pattern: with one hierarchy there is no other meaning that a user could
-//! want.
+//! The reference is prepended to the pattern. With a single hierarchy, no other interpretation is useful.
 
 use mail_model::EntryName;
 
@@ -15,9 +14,9 @@ use crate::syntax::{Cursor, Encoding, ListPattern, is_list_char};
 /// The arguments of LIST.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListCommand {
-    /// What is asked for.
+    /// The names to list.
     pub target: ListTarget,
-    /// Which of those names, and what about them.
+    /// Selection and return options.
     pub options: ListOptions,
 }
 
@@ -26,18 +25,18 @@ pub struct ListCommand {
 pub enum ListTarget {
     /// An empty pattern without options: the separator, and the root of the reference.
     Separator,
-    /// The names that match one of these. LSUB has exactly one.
+    /// The names that match one of these patterns. LSUB has exactly one pattern.
     Matching(Vec<ListPattern>),
 }
 
-/// The options of LIST that make a difference: children and special uses are always returned, and nothing is remote.
+/// The LIST options that have an effect. Children and special uses are always returned, and there are no remote mailboxes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListOptions {
     /// Only mailboxes with a special use.
     pub only_special: bool,
-    /// Subscribed names in place of mailboxes.
+    /// List subscribed names instead of mailboxes.
     pub only_subscribed: bool,
-    /// RECURSIVEMATCH: also the names above those. Only with `only_subscribed`.
+    /// RECURSIVEMATCH: also list the ancestors of subscribed names. Requires `only_subscribed`.
     pub recursive: bool,
     /// Subscribed names get `\Subscribed`.
     pub tells_subscribed: bool,
@@ -138,7 +137,7 @@ fn read_pattern(cursor: &mut Cursor<'_>, reference: &str, patterns: &mut Vec<Lis
     Ok(())
 }
 
-/// A pattern makes no mailbox. So one that is not encoded, such as `R&D*`, can stand for what it says.
+/// A pattern never creates a mailbox, so an incorrectly encoded one, such as `R&D*`, is safely taken literally.
 fn decode(wire: &[u8], encoding: Encoding) -> String {
     encoding
         .decode(wire)

@@ -8,9 +8,9 @@ use crate::syntax::Cursor;
 /// The arguments of LOGIN.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Login {
-    /// Who logs in.
+    /// The user name.
     pub name: String,
-    /// With which password.
+    /// The password.
     pub password: Secret,
 }
 

@@ -1,7 +1,7 @@
 //! GETMETADATA and SETMETADATA (RFC 5464 4.2, 4.3).
 //!
-//! The examples of the RFC differ from its grammar: they have the options behind the mailbox, and entries without parentheses.
-//! Clients follow either, so both are taken.
+//! The RFC's examples differ from its grammar: they put the options after the mailbox, and list entries without parentheses.
+//! Clients use both forms, so both are accepted.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -19,29 +19,29 @@ pub(crate) const SET_VERB: &str = "SETMETADATA";
 /// The arguments of GETMETADATA.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GetMetadata {
-    /// Of which mailbox; `None` for the server.
+    /// The mailbox, or `None` for server entries.
     pub mailbox: Option<MailboxName>,
-    /// Which entries.
+    /// The requested entries.
     pub request: EntryRequest,
 }
 
-/// Which entries a client wants.
+/// The entries that a client requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EntryRequest {
-    /// Each once.
+    /// Entry names, without duplicates.
     pub names: Vec<EntryName>,
     /// DEPTH: how many levels below these names; `usize::MAX` for all.
     pub depth: usize,
-    /// MAXSIZE: values of more octets are left out.
+    /// MAXSIZE: values longer than this many octets are omitted.
     pub value_bytes_max: Option<u32>,
 }
 
 /// The arguments of SETMETADATA.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SetMetadata {
-    /// Of which mailbox; `None` for the server.
+    /// The mailbox, or `None` for server entries.
     pub mailbox: Option<MailboxName>,
-    /// At least one. `None` removes an entry. Of two values for one name the last one counts.
+    /// At least one entry. `None` removes the entry. If a name is repeated, the last value wins.
     pub entries: BTreeMap<EntryName, Option<Vec<u8>>>,
 }
 
@@ -96,7 +96,7 @@ fn read_owner(cursor: &mut Cursor<'_>) -> Parse<Option<MailboxName>> {
     cursor.space().map(|()| mailbox)
 }
 
-/// `getmetadata-options SP`, if they are there. An option begins with a letter, and no entry does.
+/// Parses `getmetadata-options SP`, if present. An option begins with a letter, and an entry name never does.
 fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()> {
     let mut ahead = cursor.clone();
     if ahead.open().is_err() || !ahead.peek().is_some_and(|byte| byte.is_ascii_alphabetic()) {

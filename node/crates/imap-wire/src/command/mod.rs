@@ -1,9 +1,9 @@
-//! Commands (RFC 3501 6 and the extensions that are served), one file for each that has arguments.
+//! Commands (RFC 3501 6 and the supported extensions). Each command with arguments has its own file.
 //!
-//! Invariant: a [`Command`] that exists is legal in itself; whether it is legal now says [`Command::allowed_in`].
-//! APPEND is not among them: its message streams, so the machine announces it as an event of its own.
+//! Invariant: every [`Command`] is syntactically valid. [`Command::allowed_in`] decides whether the session state allows it.
+//! APPEND is not a [`Command`]: its message is streamed, so the state machine reports it as a separate event.
 //!
-//! Must not know: sessions, mailboxes that exist, time.
+//! Must not know: sessions, which mailboxes exist, time.
 
 pub(crate) mod append;
 mod authenticate;
@@ -63,13 +63,13 @@ use crate::tag::Tag;
 /// A command with its tag.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tagged {
-    /// The tag to answer under.
+    /// The tag for the response.
     pub tag: Tag,
     /// The command.
     pub command: Command,
 }
 
-/// What the numbers of a command, and of its untagged answers to SEARCH, are.
+/// Whether a command, and its untagged SEARCH responses, use sequence numbers or UIDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Numbering {
     /// Sequence numbers.
@@ -78,7 +78,7 @@ pub enum Numbering {
     Uid,
 }
 
-/// A command with its arguments. Commands that come with `UID` too say so in their [`Numbering`].
+/// A command with its arguments. Commands that have a `UID` form record it in their [`Numbering`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
     /// CAPABILITY
@@ -158,7 +158,7 @@ pub enum Command {
 }
 
 impl Command {
-    /// Which messages SEARCH, SORT or THREAD is about.
+    /// Returns the search criteria of SEARCH, SORT or THREAD.
     #[must_use]
     pub fn search(&self) -> Option<&Search> {
         match self {
@@ -169,7 +169,7 @@ impl Command {
         }
     }
 
-    /// Whether it uses CONDSTORE, and so turns it on (RFC 7162 3.1).
+    /// Whether the command uses CONDSTORE, and so enables it (RFC 7162 3.1).
     #[must_use]
     pub fn uses_condstore(&self) -> bool {
         match self {
@@ -186,7 +186,7 @@ impl Command {
         }
     }
 
-    /// Whether it needs `ENABLE QRESYNC` before it (RFC 7162 3.2.3).
+    /// Whether the command requires a prior `ENABLE QRESYNC` (RFC 7162 3.2.3).
     #[must_use]
     pub fn uses_qresync(&self) -> bool {
         match self {
@@ -207,7 +207,7 @@ pub(crate) struct Head<'a> {
 /// Reads `tag SP verb`.
 ///
 /// # Errors
-/// The tag, as far as it could be read, and why there is no command.
+/// Returns the tag, if it could be parsed, and the reason for the failure.
 pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<Head<'_>, (Option<Tag>, Refusal)> {
     let mut cursor = Cursor::new(bytes);
     cursor.encoding = encoding;
@@ -288,7 +288,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
     read(cursor)
 }
 
-/// What follows `UID SP` (RFC 3501 6.4.8).
+/// Parses the command after `UID SP` (RFC 3501 6.4.8).
 fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
     let verb = cursor.atom("a command")?.to_ascii_uppercase();
     let read: fn(&mut Cursor<'_>) -> Parse<Command> = match verb.as_str() {

@@ -1,4 +1,4 @@
-//! NOTIFY (RFC 5465 3.1, 5, 6): of which events a client wants to hear, and for which mailboxes.
+//! NOTIFY (RFC 5465 3.1, 5, 6): the events that a client subscribes to, and for which mailboxes.
 
 use std::collections::BTreeMap;
 
@@ -11,17 +11,17 @@ use crate::syntax::{Cursor, Naming, read_mailbox};
 /// The arguments of NOTIFY SET. The default is NOTIFY NONE.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Notify {
-    /// It is NOTIFY SET, which includes a NOOP even if it names no event.
+    /// True for NOTIFY SET, which implies a NOOP even if it names no event.
     pub is_set: bool,
-    /// The answer is to have a STATUS of each watched mailbox.
+    /// The response must include a STATUS for each watched mailbox.
     pub status: bool,
-    /// `None` if the client wants to hear nothing of the selected mailbox.
+    /// `None` if the client wants no notifications for the selected mailbox.
     pub selected: Option<SelectedEvents>,
-    /// All events that it wants for any other mailbox.
+    /// The union of the events requested for all other mailboxes.
     pub others: Events,
     /// ServerMetadataChange
     pub server_metadata: bool,
-    /// It names an event that is unknown here, so it has to be refused with BADEVENT.
+    /// The command names an unsupported event, so it must be rejected with BADEVENT.
     pub has_unknown_event: bool,
     mailboxes: BTreeMap<MailboxName, Events>,
     subtrees: BTreeMap<MailboxName, Events>,
@@ -30,18 +30,18 @@ pub struct Notify {
     personal: Events,
 }
 
-/// What a client hears of the selected mailbox beside new and expunged messages.
+/// Notification options for the selected mailbox, in addition to new and expunged messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SelectedEvents {
     /// SELECTED-DELAYED: expunges wait for a command that allows them.
     pub is_delayed: bool,
     /// FlagChange
     pub flags: bool,
-    /// What it gets of each new message; may be empty.
+    /// The items to fetch for each new message. May be empty.
     pub items: Vec<FetchItem>,
 }
 
-/// Events of mailboxes.
+/// A set of mailbox events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Events {
     /// MessageNew and MessageExpunge, which come together.
@@ -54,7 +54,7 @@ pub struct Events {
     pub subscriptions: bool,
     /// MailboxMetadataChange
     pub metadata: bool,
-    /// A group has NONE in place of events.
+    /// A group specifies NONE instead of events.
     has_none: bool,
 }
 
@@ -70,7 +70,7 @@ impl Events {
 }
 
 impl Notify {
-    /// The events of all groups that cover a name. NONE in a group takes the name out of all wider groups.
+    /// Returns the events of all groups that cover `name`. NONE in a group excludes the name from all wider groups.
     #[must_use]
     pub fn events_of(&self, name: &MailboxName, is_inbox: bool, is_subscribed: bool) -> Events {
         let upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
@@ -89,20 +89,20 @@ impl Notify {
         events
     }
 
-    /// Whether a group spells out this name, or one above it.
+    /// Whether a group explicitly lists this name, or a subtree that contains it.
     #[must_use]
     pub fn names(&self, name: &MailboxName) -> bool {
         let mut upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
         self.mailboxes.contains_key(name) || upwards.any(|top| self.subtrees.contains_key(&top))
     }
 
-    /// Whether it asks for changes of metadata.
+    /// Whether the client asks for metadata changes.
     #[must_use]
     pub fn wants_metadata(&self) -> bool {
         self.server_metadata || self.others.metadata
     }
 
-    /// Whether it asks for anything beside the messages of the selected mailbox.
+    /// Whether the client asks for anything besides the messages of the selected mailbox.
     #[must_use]
     pub fn wants_others(&self) -> bool {
         self.others.messages || self.others.names || self.others.subscriptions || self.wants_metadata()
@@ -130,7 +130,7 @@ const FILTERS: [(&str, Filter); 7] = [
     ("mailboxes", Filter::Mailboxes),
 ];
 
-/// The events of one group as they were written.
+/// The events of one group as parsed, before validation.
 #[derive(Default)]
 struct Written {
     /// `messages` stands for MessageNew alone here.
@@ -227,7 +227,7 @@ fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, writt
     Ok(())
 }
 
-/// Passes over a text that no mailbox can have as its name, such as `*`.
+/// Skips a string that is not a valid mailbox name, such as `*`.
 fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> {
     match read_mailbox(cursor, Naming::Existing) {
         Err(refusal) if refusal.kind == RefusalKind::No => {}

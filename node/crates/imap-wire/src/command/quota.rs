@@ -12,7 +12,7 @@ pub enum QuotaCommand {
     Get(String),
     /// GETQUOTAROOT
     GetRoot(MailboxName),
-    /// SETQUOTA. No client may, so its arguments are not kept.
+    /// SETQUOTA. Clients may not set quotas, so the arguments are discarded.
     Set,
 }
 

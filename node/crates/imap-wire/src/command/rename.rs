@@ -6,9 +6,9 @@ use crate::syntax::{Cursor, GivenName, Naming, read_given_name};
 /// The arguments of RENAME.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rename {
-    /// The name it has.
+    /// The current name.
     pub from: GivenName,
-    /// The name it gets.
+    /// The new name.
     pub to: GivenName,
 }
 

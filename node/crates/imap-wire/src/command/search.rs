@@ -1,4 +1,4 @@
-//! SEARCH (RFC 3501 6.4.4): what to return (RFC 4731, RFC 5182, RFC 9394), charset, and the keys, all of which have to hold.
+//! SEARCH (RFC 3501 6.4.4): return options (RFC 4731, RFC 5182, RFC 9394), charset, and the keys, all of which must match.
 
 use super::search_key::{KeyReader, SearchKey};
 use super::{Numbering, Window};
@@ -9,11 +9,11 @@ use crate::syntax::Cursor;
 /// The arguments of SEARCH.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Search {
-    /// What the answer counts in.
+    /// Whether the results are sequence numbers or UIDs.
     pub numbering: Numbering,
-    /// With RETURN the answer is ESEARCH.
+    /// The RETURN options. If present, the response is ESEARCH.
     pub returns: Option<Returns>,
-    /// What has to hold.
+    /// The search criteria.
     pub key: SearchKey,
 }
 
@@ -35,13 +35,13 @@ pub struct Returns {
 }
 
 impl Returns {
-    /// Whether the client gets no ESEARCH, since it asks for SAVE alone.
+    /// Whether the client asks only for SAVE, and so gets no ESEARCH response.
     #[must_use]
     pub fn is_silent(self) -> bool {
         Self { save: false, ..self } == Self::default()
     }
 
-    /// The results that SAVE keeps and that MODSEQ is about (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2).
+    /// Returns the results that SAVE stores and that MODSEQ covers (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2).
     #[must_use]
     pub fn chosen<T: Copy>(self, results: &[T]) -> Vec<T> {
         if self.all || self.count || self.is_silent() {
@@ -68,7 +68,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Searc
     })
 }
 
-/// `charset SP search-key *(SP search-key)`, as SORT and THREAD end.
+/// Parses `charset SP search-key *(SP search-key)`, the last arguments of SORT and THREAD.
 pub(super) fn read_criteria(cursor: &mut Cursor<'_>, numbering: Numbering, returns: Option<Returns>) -> Parse<Search> {
     read_charset(cursor, returns)?;
     let key = KeyReader::default().read_all(cursor, 0)?;
@@ -79,7 +79,7 @@ pub(super) fn read_criteria(cursor: &mut Cursor<'_>, numbering: Numbering, retur
     })
 }
 
-/// `RETURN (…) SP`, if it is there.
+/// Parses `RETURN (…) SP`, if present.
 pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<Returns>> {
     if !cursor.eat_word("RETURN ") {
         return Ok(None);
@@ -107,7 +107,7 @@ pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<Returns>> {
     Ok(Some(returns))
 }
 
-/// `charset SP`. Search strings are taken as UTF-8 in any case, of which US-ASCII is a part.
+/// Parses `charset SP`. Search strings are always treated as UTF-8, which is a superset of US-ASCII.
 fn read_charset(cursor: &mut Cursor<'_>, returns: Option<Returns>) -> Parse<()> {
     let charset = cursor.astring("a charset")?;
     if charset.eq_ignore_ascii_case(b"US-ASCII") || charset.eq_ignore_ascii_case(b"UTF-8") {

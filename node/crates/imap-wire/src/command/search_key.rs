@@ -1,7 +1,7 @@
 //! Search keys (RFC 3501 `search-key`).
 //!
-//! Invariants: a key is nested at most [`SEARCH_DEPTH_MAX`] deep and has at most [`SEARCH_KEYS_MAX`] members, so that
-//! reading, evaluating and dropping it may recurse.
+//! Invariants: a key is nested at most [`SEARCH_DEPTH_MAX`] deep and has at most [`SEARCH_KEYS_MAX`] members, so recursion is
+//! safe when parsing, evaluating and dropping it.
 
 use mail_model::{Keyword, ModSeq, SystemFlags};
 
@@ -9,16 +9,16 @@ use crate::limits::{SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX};
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::{CalendarDate, Cursor, SequenceSet, is_astring_char, is_atom_char, read_date, read_sequence_set};
 
-/// What a message has to be like. Texts are compared without regard to case, as substrings.
+/// A condition on a message. Strings match as case-insensitive substrings.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SearchKey {
     /// Every message.
     All,
-    /// All of these hold; at least two.
+    /// All of these keys match. There are at least two.
     And(Vec<SearchKey>),
-    /// One of the two holds.
+    /// At least one of the two keys matches.
     Or(Box<SearchKey>, Box<SearchKey>),
-    /// It does not hold.
+    /// The key does not match.
     Not(Box<SearchKey>),
     /// It has this one system flag.
     Has(SystemFlags),
@@ -40,17 +40,17 @@ pub enum SearchKey {
     On(CalendarDate),
     /// Received on that day or later.
     Since(CalendarDate),
-    /// Its Date field lies before that day.
+    /// Its Date field is before that day.
     SentBefore(CalendarDate),
-    /// Its Date field lies on that day.
+    /// Its Date field is on that day.
     SentOn(CalendarDate),
-    /// Its Date field lies on that day or later.
+    /// Its Date field is on that day or later.
     SentSince(CalendarDate),
     /// RFC822.SIZE is over that many octets.
     Larger(u64),
     /// RFC822.SIZE is under that many octets.
     Smaller(u64),
-    /// The field is there and has that text in it; an empty text asks only for the field.
+    /// The field exists and contains the text. An empty text only tests that the field exists.
     Header(FieldName, String),
     /// In the BCC of its envelope.
     Bcc(String),
@@ -72,15 +72,15 @@ pub enum SearchKey {
     Uid(SequenceSet),
     /// Its MODSEQ is at least this (RFC 7162 3.1.5).
     ModSeq(ModSeq),
-    /// Received at least so many seconds ago (RFC 5032).
+    /// Received at least this many seconds ago (RFC 5032).
     Older(u32),
-    /// Received at most so many seconds ago.
+    /// Received at most this many seconds ago.
     Younger(u32),
-    /// It came into this mailbox before that day (RFC 8514 4.3).
+    /// Saved to this mailbox before that day (RFC 8514 4.3).
     SavedBefore(CalendarDate),
-    /// It came into this mailbox on that day.
+    /// Saved to this mailbox on that day.
     SavedOn(CalendarDate),
-    /// It came into this mailbox on that day or later.
+    /// Saved to this mailbox on that day or later.
     SavedSince(CalendarDate),
     /// It has this EMAILID (RFC 8474 6).
     EmailId(String),
@@ -111,12 +111,12 @@ impl SearchKey {
     }
 }
 
-/// The name of a header field: printable ASCII without colon (RFC 5322 2.2). Compares without regard to case.
+/// The name of a header field: printable ASCII without colon (RFC 5322 2.2). Comparison is case-insensitive.
 #[derive(Clone, Debug)]
 pub struct FieldName(Box<str>);
 
 impl FieldName {
-    /// `None` when `name` cannot name a field.
+    /// Returns `None` if `name` is not a valid field name.
     #[must_use]
     pub fn new(name: &str) -> Option<Self> {
         let is_legal = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b':');
@@ -264,13 +264,13 @@ fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_
     read(cursor)
 }
 
-/// Libraries that quote nothing send a word in UTF-8 as an atom.
+/// Accepts non-ASCII atoms, because client libraries that never quote send UTF-8 words that way.
 fn read_text(cursor: &mut Cursor<'_>) -> Parse<String> {
     let text = cursor.string_or("a search string", |byte| is_astring_char(byte) || !byte.is_ascii())?;
     String::from_utf8(text.into_owned()).map_err(|_| Refusal::bad("a search string is not UTF-8"))
 }
 
-/// A message has one MODSEQ for all its flags, so the name of a flag does not count (RFC 7162 3.1.5).
+/// A message has one MODSEQ for all its flags, so the flag name is ignored (RFC 7162 3.1.5).
 fn read_modseq(cursor: &mut Cursor<'_>) -> Parse<SearchKey> {
     if cursor.peek() == Some(b'"') {
         cursor.string("the entry of a flag")?;

@@ -7,16 +7,16 @@ use crate::limits::{FIELD_NAMES_MAX, SECTION_DEPTH_MAX};
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
-/// What stands between the brackets of `BODY[…]`.
+/// The specification between the brackets of `BODY[…]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Section {
-    /// Part numbers, from the outside; empty for the message itself.
+    /// Part numbers, outermost first. Empty for the message itself.
     pub part: Vec<NonZeroU32>,
-    /// What of that part.
+    /// The portion of that part.
     pub text: SectionText,
 }
 
-/// What of a part.
+/// A portion of a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SectionText {
     /// All of it: the whole message, or the content of the part.
@@ -44,9 +44,9 @@ impl Section {
 /// A range of octets: `<first.len>`. IMAP4rev2 allows numbers above 32 bits here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Partial {
-    /// The first octet, from 0; the answer names it.
+    /// Offset of the first octet, from 0. The response repeats it.
     pub first: u64,
-    /// How many octets at most.
+    /// The maximum number of octets.
     pub len: NonZeroU64,
 }
 
@@ -115,7 +115,7 @@ fn read_field_names(cursor: &mut Cursor<'_>) -> Parse<Vec<FieldName>> {
     Ok(names)
 }
 
-/// `<first.len>`, if it is there.
+/// Parses `<first.len>`, if present.
 pub(super) fn read_partial(cursor: &mut Cursor<'_>) -> Parse<Option<Partial>> {
     if !cursor.eat(b'<') {
         return Ok(None);

@@ -8,7 +8,7 @@ use crate::syntax::{Cursor, GivenName, Naming, SequenceSet, read_given_name, rea
 /// The arguments of SELECT or EXAMINE.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Select {
-    /// Which mailbox.
+    /// The mailbox to open.
     pub mailbox: GivenName,
     /// The parameter CONDSTORE.
     pub condstore: bool,
@@ -16,14 +16,14 @@ pub struct Select {
     pub qresync: Option<Qresync>,
 }
 
-/// What a client remembers of a mailbox.
+/// The client's cached state of a mailbox.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Qresync {
-    /// The life of the mailbox.
+    /// The UIDVALIDITY that the client last saw.
     pub uid_validity: UidValidity,
-    /// The client has every change up to here.
+    /// The client has every change up to this MODSEQ.
     pub modseq: ModSeq,
-    /// The UIDs that it asks about; else all.
+    /// The UIDs that the client asks about. `None` means all.
     pub uids: Option<SequenceSet>,
 }
 
@@ -63,7 +63,7 @@ fn read_qresync(cursor: &mut Cursor<'_>) -> Parse<Qresync> {
         has_more = cursor.has_more();
     }
     if has_more {
-        // Pairs of sequence numbers and UIDs. A server may use them to say less (RFC 7162 3.2.5.2).
+        // Pairs of sequence numbers and UIDs. A server may use them to shorten its response (RFC 7162 3.2.5.2).
         cursor.open()?;
         read_numbers(cursor)?;
         cursor.space()?;

@@ -8,18 +8,18 @@ use crate::syntax::Cursor;
 /// The arguments of SORT.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sort {
-    /// At least one, the weightiest first, and no key twice.
+    /// At least one criterion, most significant first, without duplicate keys.
     pub order: Vec<SortCriterion>,
-    /// Which messages, and what to say of them.
+    /// The search criteria and return options.
     pub search: Search,
 }
 
 /// A key with its direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SortCriterion {
-    /// What is compared.
+    /// The value to compare.
     pub key: SortKey,
-    /// The highest comes first.
+    /// Sort in descending order.
     pub reverse: bool,
 }
 
@@ -34,7 +34,7 @@ pub enum SortKey {
     Date,
     /// The name of the first address in From, or else that address.
     DisplayFrom,
-    /// The same of To.
+    /// The name of the first address in To, or else that address.
     DisplayTo,
     /// The local part of the first address in From.
     From,
@@ -65,7 +65,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Sort>
         let reverse = cursor.eat_word("REVERSE ");
         cursor.skip_blanks();
         let key = cursor.one_of(&KEYS)?;
-        // The second time a key decides nothing.
+        // A repeated key cannot affect the order.
         if order.iter().all(|earlier| earlier.key != key) {
             order.push(SortCriterion { key, reverse });
         }

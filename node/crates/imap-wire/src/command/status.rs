@@ -8,13 +8,13 @@ use crate::syntax::{Cursor, Naming, read_mailbox};
 /// The arguments of STATUS.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StatusCommand {
-    /// Of which mailbox.
+    /// The mailbox to report on.
     pub mailbox: MailboxName,
-    /// What is asked for, each once, at least one.
+    /// The requested items: at least one, without duplicates.
     pub items: Vec<StatusItem>,
 }
 
-/// One fact of a mailbox.
+/// A STATUS data item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatusItem {
     /// MESSAGES

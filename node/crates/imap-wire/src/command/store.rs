@@ -9,15 +9,15 @@ use crate::syntax::{Cursor, SequenceSet, read_flag_list, read_flags, read_sequen
 /// The arguments of STORE.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Store {
-    /// What the numbers are.
+    /// Whether `set` holds sequence numbers or UIDs.
     pub numbering: Numbering,
-    /// Which messages.
+    /// The messages to change.
     pub set: SequenceSet,
-    /// Messages with a higher MODSEQ stay as they are.
+    /// Messages with a higher MODSEQ are left unchanged.
     pub unchanged_since: Option<ModSeq>,
-    /// What is done with `flags`.
+    /// How `flags` is applied.
     pub action: StoreAction,
-    /// Whether the untagged FETCH is left out.
+    /// Whether the untagged FETCH is omitted.
     pub silent: bool,
     /// The flags, without `\Recent`.
     pub flags: FlagSet,
@@ -26,7 +26,7 @@ pub struct Store {
 /// What STORE does with its flags.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StoreAction {
-    /// `FLAGS`: they replace the others.
+    /// `FLAGS`: replaces the existing flags.
     Replace,
     /// `+FLAGS`
     Add,

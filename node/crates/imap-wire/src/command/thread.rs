@@ -8,13 +8,13 @@ use crate::syntax::Cursor;
 /// The arguments of THREAD.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Thread {
-    /// What makes a thread.
+    /// The threading algorithm.
     pub algorithm: Threading,
-    /// Which messages. It has no RETURN.
+    /// The search criteria. THREAD has no RETURN options.
     pub search: Search,
 }
 
-/// What makes a thread.
+/// A threading algorithm, by what it groups messages on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Threading {
     /// The base subject.

@@ -6,16 +6,16 @@ use std::num::NonZeroU32;
 use crate::refusal::Parse;
 use crate::syntax::Cursor;
 
-/// `partial-range`: places that count from 1, both included, in either order.
+/// `partial-range`: an inclusive range of 1-based positions, with its ends in either order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
     ends: [NonZeroU32; 2],
-    /// Place 1 is the last result.
+    /// Position 1 is the last result.
     from_end: bool,
 }
 
 impl Window {
-    /// Those of `results` that lie in it.
+    /// Returns the part of `results` that is within the range.
     #[must_use]
     pub fn of<T>(self, results: &[T]) -> &[T] {
         let [one, other] = self.ends.map(|end| end.get() as usize);

@@ -1,6 +1,6 @@
-//! CAPABILITY (RFC 3501 7.2.1): the one place that says what is offered, and when.
+//! CAPABILITY (RFC 3501 7.2.1): the only place that decides which capabilities are advertised, and when.
 //!
-//! Invariant: STARTTLS is offered only before log-in; no way to send a password is offered where none is accepted.
+//! Invariant: STARTTLS is advertised only before login. No authentication method is advertised where passwords are not accepted.
 
 use bytes::{BufMut as _, BytesMut};
 
@@ -8,22 +8,22 @@ use super::put;
 use crate::command::Enable;
 use crate::limits::AppendLimit;
 
-/// What decides over the capabilities.
+/// The state that determines the advertised capabilities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Capabilities {
-    /// Whether somebody has logged in.
+    /// Whether the client has logged in.
     pub authenticated: bool,
-    /// Whether STARTTLS can be given now.
+    /// Whether STARTTLS is available now.
     pub starttls: bool,
-    /// The names of the SASL mechanisms. None where no password is accepted on this connection.
+    /// The names of the SASL mechanisms. Empty if this connection does not accept passwords.
     pub mechanisms: &'static [&'static str],
-    /// Whether CREATE takes special uses for this account.
+    /// Whether CREATE accepts special uses for this account.
     pub create_uses: bool,
-    /// Whether STORE takes a condition for this account: CONDSTORE and QRESYNC.
+    /// Whether this account supports conditional STORE: CONDSTORE and QRESYNC.
     pub condstore: bool,
     /// Whether the account has METADATA.
     pub metadata: bool,
-    /// The largest message of APPEND.
+    /// The maximum message size for APPEND.
     pub append_limit: AppendLimit,
 }
 

@@ -1,4 +1,4 @@
-//! Response codes, which programs read (RFC 3501 7.1, RFC 4315, RFC 4469, RFC 5530, RFC 7162).
+//! Machine-readable response codes (RFC 3501 7.1, RFC 4315, RFC 4469, RFC 5530, RFC 7162).
 
 use bytes::{BufMut as _, BytesMut};
 use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
@@ -7,33 +7,33 @@ use mail_model::{FlagSet, ModSeq, SeqNum, Uid, UidValidity};
 use super::capability::{Capabilities, put_capabilities};
 use super::{MailboxObjectId, put, put_flag_list, put_set};
 
-/// What stands in brackets before the text of a status reply.
+/// The code in brackets before the text of a status reply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Code<'a> {
     /// The text must be shown to the user.
     Alert,
-    /// The charset is none of ours; ours are named.
+    /// The charset is not supported. Lists the supported ones.
     BadCharset,
-    /// What the server can do.
+    /// The server's capabilities.
     Capability(Capabilities),
     /// A message could not be parsed.
     Parse,
-    /// Flags that can be changed; `more` says that new keywords can be made.
+    /// The flags that the client can change permanently.
     PermanentFlags {
         /// Known flags.
         flags: &'a FlagSet,
-        /// Whether `\*` is among them.
+        /// Whether to include `\*`, which allows the client to create new keywords.
         more: bool,
     },
-    /// The mailbox is open for reading.
+    /// The mailbox is selected read-only.
     ReadOnly,
-    /// The mailbox is open for changes.
+    /// The mailbox is selected read-write.
     ReadWrite,
-    /// The mailbox is not there; CREATE would help.
+    /// The mailbox does not exist, but CREATE could create it.
     TryCreate,
-    /// The next UID to be given.
+    /// The next UID to be assigned.
     UidNext(Uid),
-    /// Says whether UIDs still hold.
+    /// Lets the client check whether its cached UIDs are still valid.
     UidValidity(UidValidity),
     /// The first message without `\Seen`.
     Unseen(SeqNum),
@@ -45,23 +45,23 @@ pub enum Code<'a> {
     Downgraded(&'a [Uid]),
     /// The message or part is larger than allowed (RFC 4469).
     TooBig,
-    /// A part of the service is not there at the moment.
+    /// A subsystem is temporarily unavailable.
     Unavailable,
-    /// Log-in failed.
+    /// Authentication failed.
     AuthenticationFailed,
-    /// Logged in, but not as whom.
+    /// Authentication succeeded, but the requested authorization identity is not permitted.
     AuthorizationFailed,
-    /// The credentials are too old.
+    /// The credentials have expired.
     Expired,
-    /// Only over an encrypted connection.
+    /// The operation requires an encrypted connection.
     PrivacyRequired,
-    /// The administrator has to help.
+    /// The user must contact the administrator.
     ContactAdmin,
     /// Not permitted to this user.
     NoPerm,
-    /// Somebody else has it.
+    /// Another session is using the resource.
     InUse,
-    /// Some of the messages are gone.
+    /// Some of the messages have been expunged.
     ExpungeIssued,
     /// Stored data is damaged.
     Corruption,
@@ -69,7 +69,7 @@ pub enum Code<'a> {
     ServerBug,
     /// The client is at fault.
     ClientBug,
-    /// It can never be done.
+    /// The operation can never succeed.
     Cannot,
     /// Over a limit.
     Limit,
@@ -77,36 +77,36 @@ pub enum Code<'a> {
     OverQuota,
     /// The mailbox cannot have this special use (RFC 6154).
     UseAttr,
-    /// It is there already.
+    /// The target already exists.
     AlreadyExists,
-    /// It is not there.
+    /// The target does not exist.
     NonExistent,
-    /// The mailbox that was selected before is closed (RFC 7162).
+    /// The previously selected mailbox is now closed (RFC 7162).
     Closed,
     /// A mailbox with children cannot be deleted (RFC 5530 leaves that to CANNOT; RFC 9051 7.1 names it).
     HasChildren,
-    /// The client has been told every change up to here (RFC 7162).
+    /// The client has been sent every change up to this MODSEQ (RFC 7162).
     HighestModSeq(ModSeq),
     /// The sequence numbers or UIDs that failed the condition of a STORE; at least one (RFC 7162).
     Modified(&'a [u32]),
-    /// What names the mailbox through every RENAME (RFC 8474).
+    /// The mailbox's ID, which is stable across RENAME (RFC 8474).
     MailboxId(MailboxObjectId),
     /// A transfer encoding that cannot be decoded or stored (RFC 3516).
     UnknownCte,
-    /// The connection is compressed already (RFC 4978).
+    /// Compression is already active (RFC 4978).
     CompressionActive,
-    /// Values were left out for MAXSIZE; the largest has so many octets (RFC 5464).
+    /// Values over MAXSIZE were omitted. Holds the size of the largest, in octets (RFC 5464).
     MetadataLongEntries(usize),
-    /// A value is too large; the limit is named (RFC 5464).
+    /// A value is too large. The code includes the limit (RFC 5464).
     MetadataMaxSize,
-    /// There is no room for another entry (RFC 5464).
+    /// The maximum number of entries has been reached (RFC 5464).
     MetadataTooMany,
-    /// NOTIFY names an event that is not served; those that are served are named (RFC 5465).
+    /// NOTIFY names an unsupported event. Lists the supported ones (RFC 5465).
     BadEvent {
-        /// Whether those of METADATA are among them.
+        /// Whether to list the METADATA events.
         metadata: bool,
     },
-    /// The client gets no notifications any more (RFC 5465).
+    /// The server has stopped sending notifications (RFC 5465).
     NotificationOverflow,
 }
 
@@ -210,8 +210,8 @@ impl Code<'_> {
     }
 }
 
-/// Appends `uid-set` (RFC 4315): in the order given, runs of ascending neighbors as ranges. An empty set has no form;
-/// nothing is written for it, so callers leave the code out.
+/// Appends `uid-set` (RFC 4315) in the given order, writing consecutive ascending UIDs as ranges. The grammar has no empty set:
+/// nothing is written for one, so callers must omit the code.
 pub fn write_uid_set(out: &mut BytesMut, uids: &[Uid]) {
     put_set(out, uids, Uid::get);
 }

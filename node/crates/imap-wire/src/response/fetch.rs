@@ -7,8 +7,8 @@
 //! reply.finish(out);
 //! ```
 //!
-//! Invariant: between [`FetchReply::section`] and what comes next, exactly the announced octets are sent; the caller
-//! sees to that, and closes the connection when it cannot, since nothing else would put the client right.
+//! Invariant: exactly the announced octets follow [`FetchReply::section`]. The caller must ensure this. If it cannot, it must
+//! close the connection, because the client has no other way to resynchronize.
 
 use bytes::{BufMut as _, BytesMut};
 use mail_model::{EmailId, FlagSet, InternalDate, ModSeq, SeqNum, ThreadId, Uid};
@@ -26,7 +26,7 @@ pub struct FetchReply {
 }
 
 impl FetchReply {
-    /// Begins the answer about one message.
+    /// Begins the response for one message.
     pub fn begin(out: &mut BytesMut, number: SeqNum) -> Self {
         put(out, format_args!("* {number} FETCH ("));
         Self { is_first: true }
@@ -40,7 +40,7 @@ impl FetchReply {
         out.put_slice(name.as_bytes());
     }
 
-    /// FLAGS; whether the message is `\Recent` knows the session.
+    /// FLAGS. The session supplies `recent`, since only it knows whether the message is `\Recent`.
     pub fn flags(&mut self, out: &mut BytesMut, flags: &FlagSet, recent: bool) {
         self.name(out, "FLAGS ");
         put_flag_list(out, flags, recent.then_some("\\Recent"));
@@ -119,13 +119,13 @@ impl FetchReply {
         put(out, format_args!("] {octets}"));
     }
 
-    /// As [`FetchReply::section`], for a part of BINARY that has NUL among its octets (RFC 3516 4.3).
+    /// Like [`FetchReply::section`], for a BINARY part that contains NUL (RFC 3516 4.3).
     pub fn section_with_nul(&mut self, out: &mut BytesMut, item: &SectionItem, octets: u64) {
         self.section_name(out, item);
         put(out, format_args!(" ~{{{octets}}}\r\n"));
     }
 
-    /// The name of a section and the head of its literal; `octets` octets have to follow.
+    /// Writes the section name and the literal's header. Exactly `octets` octets must follow.
     pub fn section(&mut self, out: &mut BytesMut, item: &SectionItem, octets: u64) {
         self.section_name(out, item);
         put(out, format_args!(" {{{octets}}}\r\n"));
@@ -152,7 +152,7 @@ impl FetchReply {
         }
     }
 
-    /// Ends the answer.
+    /// Ends the response.
     pub fn finish(self, out: &mut BytesMut) {
         out.put_slice(b")\r\n");
     }

@@ -4,7 +4,7 @@ use bytes::{BufMut as _, BytesMut};
 
 use super::string::write_string;
 
-/// Appends the untagged ID: what the server says about itself; NIL without anything.
+/// Appends the untagged ID with the server's self-description, or NIL if `pairs` is empty.
 pub fn write_id(out: &mut BytesMut, pairs: &[(&str, &str)]) {
     if pairs.is_empty() {
         out.put_slice(b"* ID NIL\r\n");

@@ -10,19 +10,19 @@ use crate::syntax::Encoding;
 /// An attribute of a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListAttribute {
-    /// No mailbox can be below it.
+    /// The mailbox cannot have children.
     NoInferiors,
     /// It is a level of the hierarchy, not a mailbox.
     NoSelect,
     /// It may have new messages.
     Marked,
-    /// It has none.
+    /// It has no new messages.
     Unmarked,
-    /// Mailboxes are below it.
+    /// It has child mailboxes.
     HasChildren,
-    /// None is.
+    /// It has no child mailboxes.
     HasNoChildren,
-    /// What it is for.
+    /// Its special use.
     SpecialUse(SpecialUse),
     /// It is subscribed (RFC 5258).
     Subscribed,
@@ -88,7 +88,7 @@ pub fn write_lsub(out: &mut BytesMut, attributes: &[ListAttribute], name: &Mailb
     out.put_slice(b"\r\n");
 }
 
-/// Appends the answer to a LIST or LSUB, which is `verb`, with an empty pattern: the separator, and a root that is empty.
+/// Appends the response to a LIST or LSUB (`verb`) with an empty pattern: the separator and an empty root.
 pub fn write_separator(out: &mut BytesMut, verb: &str) {
     put_head(out, verb, &[ListAttribute::NoSelect]);
     out.put_slice(b"\"\"\r\n");

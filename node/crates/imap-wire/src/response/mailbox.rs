@@ -28,13 +28,13 @@ pub fn write_recent(out: &mut BytesMut, messages: u32) {
     put(out, format_args!("* {messages} RECENT\r\n"));
 }
 
-/// Appends EXPUNGE; all higher numbers go down by one with it.
+/// Appends EXPUNGE, which decrements all higher sequence numbers.
 pub fn write_expunge(out: &mut BytesMut, number: SeqNum) {
     put(out, format_args!("* {number} EXPUNGE\r\n"));
 }
 
-/// Appends one VANISHED (RFC 7162 3.2.10) with the next of `uids`. Returns whether there were any. `earlier` says that the client
-/// does not count these messages in this session.
+/// Appends one VANISHED (RFC 7162 3.2.10) with the next ranges from `uids`. Returns false if none were left. `earlier` means that
+/// the messages are not part of the client's message count in this session.
 pub fn write_vanished(out: &mut BytesMut, earlier: bool, uids: &mut impl Iterator<Item = RangeInclusive<u32>>) -> bool {
     let Some(first) = uids.next() else { return false };
     out.put_slice(if earlier {
@@ -47,10 +47,10 @@ pub fn write_vanished(out: &mut BytesMut, earlier: bool, uids: &mut impl Iterato
     true
 }
 
-/// What STATUS says for an item.
+/// The value of a STATUS item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatusValue {
-    /// For all but one.
+    /// For every item except MAILBOXID.
     Number(u64),
     /// For MAILBOXID.
     Id(MailboxObjectId),

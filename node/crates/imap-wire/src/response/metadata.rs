@@ -1,4 +1,4 @@
-//! METADATA (RFC 5464 4.4). `None` in place of a mailbox is the server.
+//! METADATA (RFC 5464 4.4). A mailbox of `None` means server entries.
 
 use bytes::{BufMut as _, BytesMut};
 use mail_model::{EntryName, MailboxName};

@@ -1,9 +1,9 @@
-//! Replies, appended to a buffer as octets (RFC 3501 7).
+//! Serializes replies into a buffer (RFC 3501 7).
 //!
 //! Invariants
-//! - Whatever the arguments are, what is written is one well-formed reply: texts lose their control characters, strings
-//!   that cannot be quoted become literals, names are in the client's encoding.
-//! - Nothing is kept: a reply is in the buffer or it is not.
+//! - The output is one well-formed reply for any arguments. Control characters are removed from texts, strings that cannot be
+//!   quoted become literals, and names use the client's encoding.
+//! - The writers hold no state: all output goes directly to the buffer.
 //!
 //! Must not know: what the reply means for the session, and when it may be sent.
 
@@ -50,7 +50,7 @@ fn put_number(out: &mut BytesMut, number: impl Into<u64>) {
     put(out, format_args!("{}", number.into()));
 }
 
-/// Appends a `sequence-set` of `numbers` in the order given, runs of ascending neighbors as ranges.
+/// Appends a `sequence-set` of `numbers` in the given order, writing consecutive ascending numbers as ranges.
 fn put_set<T: Copy>(out: &mut BytesMut, numbers: &[T], get: fn(T) -> u32) {
     let runs = numbers.chunk_by(|one, other| get(*one).checked_add(1) == Some(get(*other)));
     put_ranges(out, runs.map(|run| get(run[0])..=get(run[run.len() - 1])));
@@ -91,7 +91,7 @@ fn put_flag_list(out: &mut BytesMut, flags: &mail_model::FlagSet, more: Option<&
     out.put_u8(b')');
 }
 
-/// What a reply looks like, in a test.
+/// Returns the output of `write` as a string, for tests.
 #[cfg(test)]
 fn written(write: impl FnOnce(&mut BytesMut)) -> String {
     let mut out = BytesMut::new();

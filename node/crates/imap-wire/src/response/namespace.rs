@@ -1,4 +1,4 @@
-//! NAMESPACE (RFC 2342): each user's own, without a prefix. Others come with shared mailboxes.
+//! NAMESPACE (RFC 2342): only the personal namespace, without a prefix. Other namespaces would need shared mailboxes.
 
 use bytes::{BufMut as _, BytesMut};
 use mail_model::SEPARATOR;

@@ -4,7 +4,7 @@ use std::fmt;
 
 use mail_model::{AccountId, MailboxId};
 
-/// Names a mailbox in the whole cluster, for as long as it lives.
+/// Identifies a mailbox across the cluster for its whole lifetime.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MailboxObjectId(pub AccountId, pub MailboxId);
 

@@ -13,9 +13,9 @@ pub const QUOTA_ROOT: &str = "";
 /// The resource STORAGE.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Storage {
-    /// What the account holds.
+    /// The account's current usage.
     pub used_bytes: u64,
-    /// What it may hold.
+    /// The account's quota.
     pub limit_bytes: u64,
 }
 

@@ -11,13 +11,13 @@ use crate::tag::Tag;
 /// The result of SEARCH or SORT.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Found<'a> {
-    /// Sequence numbers or UIDs, in the order of the answer.
+    /// Sequence numbers or UIDs, in response order.
     pub numbers: &'a [u32],
-    /// The highest MODSEQ of the messages in the answer, if the keys name MODSEQ (RFC 7162 3.1.6).
+    /// The highest MODSEQ of the returned messages, if the search keys include MODSEQ (RFC 7162 3.1.6).
     pub modseq: Option<ModSeq>,
 }
 
-/// A piece of the answer to THREAD.
+/// A token of the THREAD response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ThreadToken {
     /// A thread begins, or one of several branches.
@@ -86,7 +86,7 @@ pub fn write_esearch(out: &mut BytesMut, tag: &Tag, numbering: Numbering, return
     out.put_slice(b"\r\n");
 }
 
-/// Appends THREAD. The parentheses among `tokens` have to match.
+/// Appends THREAD. The parentheses in `tokens` must be balanced.
 pub fn write_thread(out: &mut BytesMut, tokens: impl IntoIterator<Item = ThreadToken>) {
     out.put_slice(b"* THREAD");
     let mut is_after_word = true;

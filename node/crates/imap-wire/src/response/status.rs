@@ -9,7 +9,7 @@ use super::put;
 use crate::refusal::{RefusalKind, Rejected};
 use crate::tag::Tag;
 
-/// How a command ended, or how serious an untagged text is.
+/// The result of a command, or the severity of an untagged status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
     /// OK
@@ -67,7 +67,7 @@ pub fn write_bye(out: &mut BytesMut, code: Option<&Code<'_>>, text: &str) {
     end_with_text(out, code, text);
 }
 
-/// Appends the greeting of a connection on which nobody has logged in yet.
+/// Appends the greeting for an unauthenticated connection.
 pub fn write_greeting(out: &mut BytesMut, code: Option<&Code<'_>>, text: &str) {
     write_untagged(out, Status::Ok, code, text);
 }
@@ -83,7 +83,7 @@ pub fn write_challenge(out: &mut BytesMut, challenge: &[u8]) {
     put(out, format_args!("+ {}\r\n", STANDARD.encode(challenge)));
 }
 
-/// `SP resp-text CRLF`. The text is printable ASCII, not empty, and not to be taken for a code.
+/// Appends `SP resp-text CRLF`. The written text is printable ASCII, not empty, and cannot be mistaken for a code.
 fn end_with_text(out: &mut BytesMut, code: Option<&Code<'_>>, text: &str) {
     out.put_u8(b' ');
     if let Some(code) = code {

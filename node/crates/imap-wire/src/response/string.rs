@@ -1,4 +1,4 @@
-//! Strings of replies: quoted where that is possible, else literals (RFC 3501 4.3).
+//! Strings in replies: quoted where possible, otherwise literals (RFC 3501 4.3).
 
 use bytes::{BufMut as _, BytesMut};
 use mail_model::MailboxName;
@@ -37,7 +37,7 @@ pub fn write_nstring(out: &mut BytesMut, octets: Option<&[u8]>) {
     }
 }
 
-/// Appends `astring`: an atom where that cannot be taken for something else.
+/// Appends `astring`, as an atom where that is unambiguous.
 pub fn write_astring(out: &mut BytesMut, octets: &[u8]) {
     let is_plain = !octets.is_empty() && octets.iter().all(|byte| is_astring_char(*byte));
     if is_plain && !octets.eq_ignore_ascii_case(b"NIL") {
@@ -52,7 +52,7 @@ pub fn write_mailbox(out: &mut BytesMut, name: &MailboxName, encoding: Encoding)
     put_name(out, name.as_str(), encoding);
 }
 
-/// The same for a name in any spelling.
+/// Appends a mailbox name that need not be normalized.
 pub(super) fn put_name(out: &mut BytesMut, name: &str, encoding: Encoding) {
     match encoding {
         Encoding::Ascii => write_astring(out, encode_mutf7(name).as_bytes()),

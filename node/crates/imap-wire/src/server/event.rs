@@ -1,4 +1,4 @@
-//! What the machine tells the session.
+//! The events that the state machine reports to the session.
 
 use bytes::Bytes;
 
@@ -6,45 +6,45 @@ use crate::command::{Append, AppendMessage, AuthResponse, Tagged};
 use crate::refusal::Rejected;
 use crate::tag::Tag;
 
-/// One thing to do for the session, in the order of the client's octets.
+/// An action for the session. Events follow the order of the client's input.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
-    /// Do it, and answer under its tag. After IDLE and AUTHENTICATE the session says what the next line is, with
-    /// [`crate::ImapServer::begin_idle`] and [`crate::ImapServer::expect_auth_line`], or answers at once.
+    /// Execute the command and respond with its tag. For IDLE and AUTHENTICATE, the session either responds at once or sets the
+    /// meaning of the next line with [`crate::ImapServer::begin_idle`] or [`crate::ImapServer::expect_auth_line`].
     Command(Tagged),
     /// Send a continuation now: the client waits to send a literal.
     Continue,
-    /// A message is announced: answer with [`crate::ImapServer::accept_append`] or
-    /// [`crate::ImapServer::refuse_append`]. Nothing else comes before that.
+    /// The client announced a message. Call [`crate::ImapServer::accept_append`] or [`crate::ImapServer::refuse_append`]. No
+    /// other event is produced until then.
     Append(Box<Append>),
-    /// The accepted message is whole, and the same command announces another one (MULTIAPPEND): answer as to
-    /// [`Event::Append`]. A refusal is the end of the command, and none of its messages is appended.
+    /// The accepted message is complete, and the same command announces another (MULTIAPPEND). Respond as for [`Event::Append`].
+    /// A refusal ends the command, and none of its messages is appended.
     AppendNext {
         /// The tag of the APPEND.
         tag: Tag,
-        /// The message that would come.
+        /// The announced message.
         message: AppendMessage,
     },
     /// The next octets of the accepted message; never empty, never with a NUL.
     AppendChunk(Bytes),
-    /// The last accepted message and its command are whole: append all of its messages, and answer under the tag.
+    /// The last accepted message and its command are complete. Append all of the command's messages and respond with the tag.
     AppendEnd {
         /// The tag of the APPEND.
         tag: Tag,
     },
-    /// Send the refusal. If it has the tag of an APPEND or AUTHENTICATE that is under way, that one is over, and what
-    /// has come of it is to be dropped.
+    /// Send the refusal. If it has the tag of an APPEND or AUTHENTICATE in progress, that command has ended and its data must be
+    /// discarded.
     Rejected(Rejected),
     /// The client's answer to the last challenge.
     AuthLine(AuthResponse),
-    /// The client ended its IDLE: answer under the tag.
+    /// The client ended its IDLE. Respond with the tag.
     IdleDone {
         /// The tag of the IDLE.
         tag: Tag,
     },
-    /// Send BYE with this text and close. Nothing comes after it.
+    /// Send BYE with this text and close the connection. This is the last event.
     Fatal {
-        /// For a human.
+        /// The human-readable reason.
         text: &'static str,
     },
 }

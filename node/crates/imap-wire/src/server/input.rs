@@ -1,6 +1,6 @@
-//! Octets that have come and were not yet understood.
+//! The buffer of received input that is not yet parsed.
 //!
-//! Invariant: no LF lies before `scanned`, so that each octet is looked at once, however it is cut into packets.
+//! Invariant: there is no LF before `scanned`, so each octet is scanned once, however the input is split into packets.
 
 use bytes::{Buf as _, Bytes, BytesMut};
 
@@ -12,13 +12,13 @@ pub(super) struct Input {
     scanned: usize,
 }
 
-/// What a look for a line finds.
+/// The result of scanning for a line.
 pub(super) enum Line {
-    /// No whole line yet.
+    /// No complete line yet.
     Missing,
-    /// Longer than allowed, whole or not.
+    /// The line, complete or not, exceeds the limit.
     TooLong,
-    /// A line, without its end: CR LF, or LF alone.
+    /// A line without its terminator, which is CR LF or a bare LF.
     Whole(Bytes),
 }
 
@@ -35,12 +35,12 @@ impl Input {
         *self = Self::default();
     }
 
-    /// Takes the next line of at most `len_max` octets without its end.
+    /// Takes the next line, without its terminator. The line may have at most `len_max` octets.
     pub(super) fn take_line(&mut self, len_max: usize) -> Line {
         let fresh = &self.octets[self.scanned..];
         let Some(end) = fresh.iter().position(|byte| *byte == b'\n') else {
             self.scanned = self.octets.len();
-            // One more for a CR whose LF is still to come.
+            // Allow one more octet for a CR whose LF has not arrived yet.
             return if self.scanned > len_max + 1 {
                 Line::TooLong
             } else {
@@ -57,7 +57,7 @@ impl Input {
         Line::Whole(with_end.slice(..text.len()))
     }
 
-    /// Takes at most `len_max` octets, whatever they are; `None` when there are none.
+    /// Takes at most `len_max` raw octets. Returns `None` if there are none.
     pub(super) fn take(&mut self, len_max: u64) -> Option<Bytes> {
         let len = self.available(len_max);
         let taken = (len > 0).then(|| self.octets.split_to(len).freeze());
@@ -65,7 +65,7 @@ impl Input {
         taken
     }
 
-    /// Drops at most `len_max` octets; how many they were.
+    /// Discards at most `len_max` octets and returns the count.
     pub(super) fn skip(&mut self, len_max: u64) -> usize {
         let len = self.available(len_max);
         self.octets.advance(len);

@@ -1,8 +1,8 @@
-//! Literals: those that are collected, the messages of APPEND, and those of refused commands (RFC 3501 4.3, RFC 7888).
+//! Handles literals: buffered ones, APPEND messages, and those of rejected commands (RFC 3501 4.3, RFC 7888).
 //!
-//! Invariant: before octets of a literal are taken as anything else, they have been counted off. A synchronizing one
-//! that is refused never comes; a non-synchronizing one is dropped, or, when it is larger than what could be accepted,
-//! ends the connection.
+//! Invariant: a literal's announced length is consumed before any input is parsed as something else. The client never sends a
+//! rejected synchronizing literal. A rejected non-synchronizing literal is discarded, or closes the connection if it is larger
+//! than any acceptable literal.
 
 use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 
@@ -20,7 +20,7 @@ use crate::tag::Tag;
 const TOO_LARGE: &str = "the literal is too large";
 
 impl ImapServer {
-    /// A line of the collected command ends in `marker`.
+    /// Handles a command line that ends in `marker`.
     pub(super) fn step_marker(&mut self, marker: LiteralMarker) -> Step {
         let mut head = match read_head(&self.command, self.encoding) {
             Ok(head) => head,
@@ -57,7 +57,7 @@ impl ImapServer {
         }
     }
 
-    /// A literal that becomes part of the command.
+    /// Handles a literal that is buffered as part of the command.
     fn step_collect(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
         if self.sets_metadata() {
             return self.step_value(marker, tag);
@@ -79,7 +79,7 @@ impl ImapServer {
         self.begin_literal(marker, size)
     }
 
-    /// A literal of SETMETADATA. One that is too large ends only its command (RFC 5464 4.3).
+    /// Handles a literal of SETMETADATA. An oversized one fails only its command (RFC 5464 4.3).
     fn step_value(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
         let size = usize::try_from(marker.size).unwrap_or(usize::MAX);
         let refusal = if size > ENTRY_VALUE_BYTES_MAX {
@@ -117,10 +117,10 @@ impl ImapServer {
         Step::Again
     }
 
-    /// A message of `command` that is announced by `event`.
+    /// Checks an announced message of `command` and offers it to the session as `event`.
     fn step_offer(&mut self, command: AppendUnderWay, marker: LiteralMarker, event: Event) -> Step {
         let refusal = if marker.size == 0 {
-            // RFC 3502 6.3.11 has clients abort so.
+            // Clients abort with an empty literal (RFC 3502 6.3.11).
             Refusal::no(Code::Cannot, "there is no message of no octets")
         } else if marker.size > self.append_limit.0 {
             Refusal::no(Code::TooBig, "the message is too large")
@@ -139,7 +139,7 @@ impl ImapServer {
         self.refuse_literal(marker, Some(command.tag), refusal)
     }
 
-    /// Ends the collected command, whose literal is not wanted.
+    /// Rejects the buffered command together with its announced literal.
     fn refuse_literal(&mut self, marker: LiteralMarker, tag: Option<Tag>, refusal: Refusal) -> Step {
         self.command = Vec::new();
         if !marker.synchronizing && !self.may_skip(marker.size) {
@@ -153,7 +153,7 @@ impl ImapServer {
         self.reject(tag, refusal)
     }
 
-    /// Whether a literal of a refused command is small enough to wait for its end.
+    /// Whether a literal of a rejected command is small enough to read and discard.
     fn may_skip(&self, size: u64) -> bool {
         if self.state.is_authenticated() {
             size <= self.append_limit.0.max(LITERAL_BYTES_MAX as u64)
@@ -187,7 +187,7 @@ impl ImapServer {
         };
         *remaining = remaining.saturating_sub(octets.len() as u64);
         if octets.contains(&0) {
-            // Only literal8 may carry it (RFC 3501 4.3.1), and POP3 and BODY[] could not give it back (RFC 3516 4.4).
+            // Only literal8 may contain NUL (RFC 3501 4.3.1), and POP3 and BODY[] could not return it (RFC 3516 4.4).
             let refusal = if command.is_binary && !command.is_utf8 {
                 Refusal::no(Code::UnknownCte, "a message with NUL is not stored, encode its parts")
             } else {
@@ -254,8 +254,8 @@ impl ImapServer {
         self.skip_after(&line).unwrap_or(Step::Again)
     }
 
-    /// After a `line` of a refused command: it may announce one more literal. Gives the end of the connection when
-    /// that is too large to be dropped.
+    /// Checks whether `line` of a rejected command announces another literal to discard. Returns a fatal step if that literal is
+    /// too large.
     fn skip_after(&mut self, line: &[u8]) -> Option<Step> {
         let marker = literal_marker(line).filter(|marker| !marker.synchronizing)?;
         if !self.may_skip(marker.size) {

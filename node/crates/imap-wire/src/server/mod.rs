@@ -1,14 +1,13 @@
-//! The machine that turns a client's octets into events.
+//! The state machine that turns client input into events.
 //!
 //! Invariants
-//! - One event at a time, and only when asked: pipelined commands stay octets until [`ImapServer::poll`], so that a
-//!   command is read in the state that the one before it has left.
-//! - Events do not depend on how the octets were cut into packets, but for the cut of [`Event::AppendChunk`].
-//! - Memory is bounded by [`INPUT_BYTES_MAX`], one read of the caller, and [`SETMETADATA_BYTES_MAX`], if the caller heeds
-//!   [`ImapServer::wants_input`]. Messages are handed on as they come.
-//! - The octets of a literal are never read as a command: what follows a refused one is dropped, or the connection
-//!   ends.
-//! - After [`Event::Fatal`] nothing comes any more.
+//! - Events are produced one at a time, on request. Pipelined commands stay unparsed until [`ImapServer::poll`], so each is
+//!   parsed in the state that its predecessor left.
+//! - Events do not depend on packet boundaries, except for the chunking of [`Event::AppendChunk`].
+//! - Memory is bounded by [`INPUT_BYTES_MAX`], one read of the caller, and [`SETMETADATA_BYTES_MAX`], provided that the caller
+//!   respects [`ImapServer::wants_input`]. Messages are streamed.
+//! - The octets of a literal are never parsed as a command. A rejected literal is discarded, or the connection is closed.
+//! - No event follows [`Event::Fatal`].
 //!
 //! Must not know: sockets, TLS, time, and what commands do.
 
@@ -32,12 +31,12 @@ use crate::state::SessionState;
 use crate::syntax::{Encoding, literal_marker};
 use crate::tag::Tag;
 
-/// See the module.
+/// The server-side protocol state machine of one IMAP connection.
 pub struct ImapServer {
     append_limit: AppendLimit,
     state: SessionState,
     input: Input,
-    /// The command that is being collected: its lines, with CRLF between them, and its literals.
+    /// The command buffered so far: its lines, separated by CRLF, and its literals.
     command: Vec<u8>,
     encoding: Encoding,
     mode: Mode,
@@ -45,20 +44,20 @@ pub struct ImapServer {
     errors: u32,
 }
 
-/// What the next octets are.
+/// How the next input is interpreted.
 #[derive(Debug)]
 enum Mode {
     /// A line of a command, its first or one after a literal.
     Line,
-    /// A literal that is collected.
+    /// A literal that is being buffered.
     Literal { remaining: usize },
-    /// Not read: the session has to decide about a message.
+    /// Input is paused until the session accepts or refuses a message.
     AppendOffered {
         command: AppendUnderWay,
         size: u64,
         synchronizing: bool,
     },
-    /// The message is accepted, the client waits to hear it.
+    /// The message is accepted, and the client is waiting for the continuation.
     AppendAccepted { command: AppendUnderWay, size: u64 },
     /// The message.
     AppendOctets { command: AppendUnderWay, remaining: u64 },
@@ -72,34 +71,34 @@ enum Mode {
     Idle { tag: Tag },
     /// A line of AUTHENTICATE.
     Auth { tag: Tag },
-    /// Nothing any more.
+    /// The connection has ended.
     Ended,
 }
 
-/// An APPEND some of whose messages were announced.
+/// An APPEND in progress, with at least one announced message.
 #[derive(Debug)]
 struct AppendUnderWay {
     tag: Tag,
-    /// How many, that being decided about included.
+    /// Messages announced so far, including the one that awaits a decision.
     messages: usize,
-    /// The last one stands in `UTF8 (`: a parenthesis follows it.
+    /// The last message is wrapped in `UTF8 (`, so a closing parenthesis follows it.
     is_utf8: bool,
     /// The last one is a `literal8`.
     is_binary: bool,
 }
 
-/// What one step of the machine gives.
+/// The result of one step of the state machine.
 enum Step {
-    /// Something to tell.
+    /// An event for the session.
     Event(Event),
-    /// Nothing yet, but there is more to do.
+    /// No event yet. Step again.
     Again,
-    /// Nothing until more octets come, or the session decides.
+    /// Blocked until more input arrives or the session decides.
     Wait,
 }
 
 impl ImapServer {
-    /// The machine of a fresh connection. The greeting is the session's.
+    /// Creates the state machine for a new connection. The session sends the greeting.
     #[must_use]
     pub fn new(append_limit: AppendLimit) -> Self {
         Self {
@@ -120,14 +119,14 @@ impl ImapServer {
         }
     }
 
-    /// Whether octets should be read from the client now. While it is false, [`ImapServer::poll`] has something to
-    /// give or the session something to decide.
+    /// Whether the caller should read from the client now. While this is false, [`ImapServer::poll`] has an event or the session
+    /// has a decision to make.
     #[must_use]
     pub fn wants_input(&self) -> bool {
         !matches!(self.mode, Mode::Ended) && self.input.len() < INPUT_BYTES_MAX
     }
 
-    /// The next event; `None` until more octets come, or the session has decided about an announced message.
+    /// Returns the next event, or `None` while waiting for more input or for the session's decision on an announced message.
     pub fn poll(&mut self) -> Option<Event> {
         loop {
             match self.step() {
@@ -138,18 +137,18 @@ impl ImapServer {
         }
     }
 
-    /// Where the session stands.
+    /// The current session state.
     #[must_use]
     pub fn state(&self) -> SessionState {
         self.state
     }
 
-    /// Says where the session stands now; commands after this are judged by it.
+    /// Sets the session state. Later commands are validated against it.
     pub fn set_state(&mut self, state: SessionState) {
         self.state = state;
     }
 
-    /// How the client writes and reads text.
+    /// The text encoding that the client uses.
     #[must_use]
     pub fn encoding(&self) -> Encoding {
         self.encoding
@@ -176,8 +175,8 @@ impl ImapServer {
         };
     }
 
-    /// Refuses the announced message, and with it its command; the session sends the tagged NO itself. Octets that come
-    /// nevertheless are dropped, further messages of the command among them.
+    /// Refuses the announced message and its whole command. The session sends the tagged NO itself. Octets that the client sends
+    /// anyway are discarded, including further messages of the command.
     pub fn refuse_append(&mut self) {
         self.mode = match std::mem::replace(&mut self.mode, Mode::Line) {
             Mode::AppendOffered {
@@ -188,13 +187,13 @@ impl ImapServer {
         };
     }
 
-    /// After the command IDLE of `tag`: the next line ends it. The session sends the continuation.
+    /// Call after the IDLE command with `tag`. The next line ends IDLE. The session sends the continuation.
     pub fn begin_idle(&mut self, tag: Tag) {
         self.expect_instead_of_command(Mode::Idle { tag });
     }
 
-    /// After the command AUTHENTICATE of `tag`, and after each of its lines that is not the last: the next line
-    /// belongs to it. The session sends the challenge.
+    /// Call after the AUTHENTICATE command with `tag`, and after each of its lines except the last. The next line is then read as
+    /// a SASL response. The session sends the challenge.
     pub fn expect_auth_line(&mut self, tag: Tag) {
         self.expect_instead_of_command(Mode::Auth { tag });
     }
@@ -205,15 +204,15 @@ impl ImapServer {
         }
     }
 
-    /// To be called between the OK to STARTTLS and the handshake: what came in the clear after that command is
-    /// dropped, since anybody could have put it there (RFC 3501 6.2.1, RFC 2595 2.1).
+    /// Call between the OK to STARTTLS and the handshake. Discards plaintext received after that command, since an attacker could
+    /// have injected it (RFC 3501 6.2.1, RFC 2595 2.1).
     pub fn reset_after_starttls(&mut self) {
         if !matches!(self.mode, Mode::Ended) {
             *self = Self::new(self.append_limit);
         }
     }
 
-    /// To be called after the OK to COMPRESS: what came behind that command is compressed already (RFC 4978 3).
+    /// Call after the OK to COMPRESS. Returns the input received after that command, which is already compressed (RFC 4978 3).
     pub fn take_input(&mut self) -> bytes::Bytes {
         self.input.take(u64::MAX).unwrap_or_default()
     }
@@ -232,7 +231,7 @@ impl ImapServer {
         }
     }
 
-    /// The next line, or the step that there is instead.
+    /// Returns the next line, or the step to take if there is none.
     fn line(&mut self) -> Result<bytes::Bytes, Step> {
         let len_max = if self.state.is_authenticated() {
             LINE_BYTES_MAX
@@ -266,7 +265,7 @@ impl ImapServer {
         }
     }
 
-    /// Whether the command that is being collected is a SETMETADATA that may be given now.
+    /// Whether the buffered command is a SETMETADATA that is allowed in this state.
     fn sets_metadata(&self) -> bool {
         let head = read_head(&self.command, self.encoding);
         self.state.is_authenticated() && head.is_ok_and(|head| head.verb == command::metadata::SET_VERB)
@@ -294,7 +293,7 @@ impl ImapServer {
         }
     }
 
-    /// A line that is no command: the end of IDLE, or an answer of AUTHENTICATE.
+    /// Handles a line that is not a command: the end of IDLE, or an AUTHENTICATE response.
     fn step_exchange(&mut self) -> Step {
         let line = match self.line() {
             Ok(line) => line,
@@ -344,7 +343,7 @@ fn not_now() -> Refusal {
     Refusal::bad("this command is not allowed in this state")
 }
 
-/// Without the octets, among which may be a password.
+/// Omits the buffered input, which may contain a password.
 impl fmt::Debug for ImapServer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("ImapServer")

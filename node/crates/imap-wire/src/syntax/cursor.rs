@@ -1,9 +1,9 @@
-//! A place in the bytes of one command, and the readers of tokens.
+//! A cursor over the bytes of one command, with the token parsers.
 //!
 //! Invariants
-//! - The bytes are whole: each literal follows its `{n}` and CRLF; the CRLF that ends the command is not there.
-//! - Superfluous blanks do not count: between words, inside parentheses, and at the end.
-//! - A reader that fails says what it wanted; it never panics, whatever the bytes are.
+//! - The command is complete: each literal follows its `{n}` and CRLF. The command's final CRLF has been removed.
+//! - Extra spaces are ignored between words, inside parentheses, and at the end.
+//! - A parser that fails reports what it expected. It never panics on any input.
 //!
 //! Must not know: where bytes come from, how long a command may be.
 
@@ -18,15 +18,15 @@ use crate::refusal::{Parse, Refusal};
 /// The end of a line that announces a literal (RFC 3501 4.3, RFC 7888).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LiteralMarker {
-    /// Where its `{` is.
+    /// Offset of its `{`.
     pub(crate) start: usize,
-    /// Octets that follow; the highest number when it was still higher.
+    /// The number of octets that follow. Saturates at `u64::MAX`.
     pub(crate) size: u64,
     /// Whether the client waits for a continuation.
     pub(crate) synchronizing: bool,
 }
 
-/// The marker at the end of `line`, which has no CRLF any more.
+/// Returns the marker at the end of `line`, whose CRLF has been removed.
 pub(crate) fn literal_marker(line: &[u8]) -> Option<LiteralMarker> {
     let inner = line.strip_suffix(b"}")?;
     let (inner, synchronizing) = match inner.strip_suffix(b"+") {
@@ -48,12 +48,12 @@ pub(crate) fn literal_marker(line: &[u8]) -> Option<LiteralMarker> {
     })
 }
 
-/// See the module.
+/// A parse position in the bytes of one complete command.
 #[derive(Clone, Debug)]
 pub(crate) struct Cursor<'a> {
     bytes: &'a [u8],
     at: usize,
-    /// How mailbox names are written.
+    /// The encoding of mailbox names.
     pub(crate) encoding: Encoding,
 }
 
@@ -85,7 +85,7 @@ impl<'a> Cursor<'a> {
         is_next
     }
 
-    /// Takes `word` if it is next, in any case.
+    /// Consumes `word` if it is next, ignoring case.
     pub(crate) fn eat_word(&mut self, word: &str) -> bool {
         let is_next = self
             .rest()
@@ -115,7 +115,7 @@ impl<'a> Cursor<'a> {
         while self.eat(b' ') {}
     }
 
-    /// Takes the blanks behind a member of a list. Returns whether another member follows.
+    /// Consumes the spaces after a list member. Returns whether another member follows.
     pub(crate) fn has_more(&mut self) -> bool {
         let is_separated = self.eat(b' ');
         self.skip_blanks();
@@ -152,7 +152,7 @@ impl<'a> Cursor<'a> {
         Refusal::bad(format!("expected {wanted} at octet {}, not {found}", self.at + 1))
     }
 
-    /// Takes bytes while they belong, at least one.
+    /// Consumes one or more bytes for which `belongs` is true.
     pub(crate) fn take_while(&mut self, wanted: &str, belongs: impl Fn(u8) -> bool) -> Parse<&'a [u8]> {
         let rest = self.rest();
         let taken = rest.iter().take_while(|byte| belongs(**byte)).count();
@@ -169,7 +169,7 @@ impl<'a> Cursor<'a> {
         std::str::from_utf8(atom).map_err(|_| Refusal::bad("an atom is ASCII"))
     }
 
-    /// `number`, as far as 64 bits go; RFC 3501 itself ends at 32.
+    /// `number`, extended to 64 bits. RFC 3501 itself allows only 32.
     pub(crate) fn number64(&mut self, wanted: &str) -> Parse<u64> {
         let start = self.clone();
         let digits = self.take_while(wanted, |byte| byte.is_ascii_digit())?;
@@ -204,7 +204,7 @@ impl<'a> Cursor<'a> {
         modseq.ok_or_else(|| start.unexpected("a mod-sequence that fits into 63 bits"))
     }
 
-    /// One of the `known` words, in any case. Returns what it stands for.
+    /// Parses one of the `known` words, ignoring case, and returns its value.
     pub(crate) fn one_of<T: Copy>(&mut self, known: &[(&str, T)]) -> Parse<T> {
         let start = self.clone();
         let word = self.atom("a word").unwrap_or_default();
@@ -231,7 +231,7 @@ impl<'a> Cursor<'a> {
         self.close().map(|()| count)
     }
 
-    /// The same with at least one member.
+    /// A list in parentheses with at least one member.
     pub(crate) fn filled_list(&mut self, member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<()> {
         let start = self.clone();
         match self.list(member)? {
@@ -256,8 +256,8 @@ impl<'a> Cursor<'a> {
             .fold(0, |number, digit| number * 10 + u32::from(digit - b'0')))
     }
 
-    /// `quoted`. Octets above 127 are let through: clients send passwords and search strings so, and what they mean
-    /// is checked where they are used.
+    /// `quoted`. Accepts octets above 127, because clients send them in passwords and search strings. The code that uses the
+    /// string validates them.
     fn quoted(&mut self) -> Parse<Cow<'a, [u8]>> {
         self.expect(b'"')?;
         let rest = self.rest();
@@ -299,7 +299,7 @@ impl<'a> Cursor<'a> {
         Ok(octets)
     }
 
-    /// What follows the `~` of `literal8`, with its octets.
+    /// The rest of `literal8` after the `~`, with its octets.
     pub(crate) fn literal8(&mut self) -> Parse<&'a [u8]> {
         let start = self.clone();
         let rest = self.rest();
@@ -332,12 +332,12 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// A string, or an atom of the characters that `belongs` names: `astring`, `list-mailbox`.
+    /// A string, or an atom of the characters that `belongs` accepts: `astring`, `list-mailbox`.
     pub(crate) fn string_or(&mut self, wanted: &str, belongs: impl Fn(u8) -> bool) -> Parse<Cow<'a, [u8]>> {
         match self.peek() {
             Some(b'"' | b'{') => self.string(wanted),
             _ => {
-                // Libraries that quote nothing send UTF-8 so.
+                // Client libraries that never quote send UTF-8 as an atom.
                 let is_utf8 = self.encoding == Encoding::Utf8;
                 self.take_while(wanted, |byte| belongs(byte) || is_utf8 && !byte.is_ascii())
                     .map(Cow::Borrowed)

@@ -1,7 +1,7 @@
 //! Dates of SEARCH and INTERNALDATE (RFC 3501 `date`, `date-time`), with the arithmetic of the Gregorian calendar.
 //!
-//! Invariants: a [`CalendarDate`] that exists is a day of that calendar in the years 0 to 9999, which is what four
-//! digits can write; an INTERNALDATE outside of them is written as the nearest day within.
+//! Invariants: every [`CalendarDate`] is a valid day in the years 0 to 9999, the range of four digits. An INTERNALDATE outside
+//! that range is clamped to it when written.
 
 use std::fmt;
 
@@ -17,10 +17,10 @@ const MONTHS: [&str; 12] = [
 const SECONDS_PER_DAY: i64 = 86_400;
 /// 1970-01-01, counted from 0000-03-01.
 const EPOCH_DAYS: i64 = 719_468;
-/// In 400 years.
+/// Days in 400 years.
 const DAYS_PER_ERA: i64 = 146_097;
 
-/// A day, as SEARCH compares them: without time and zone. Ordered by time.
+/// A day without time and zone, as SEARCH compares it. Ordered chronologically.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CalendarDate {
     year: u16,
@@ -29,7 +29,7 @@ pub struct CalendarDate {
 }
 
 impl CalendarDate {
-    /// `None` unless the calendar has that day; `month` and `day` count from 1.
+    /// Returns `None` if there is no such day. `month` and `day` count from 1.
     #[must_use]
     pub fn new(year: u16, month: u8, day: u8) -> Option<Self> {
         let is_legal = year <= 9999 && (1..=12).contains(&month) && (1..=days_in(year, month)).contains(&day);
@@ -71,7 +71,7 @@ impl CalendarDate {
         era * DAYS_PER_ERA + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year - EPOCH_DAYS
     }
 
-    /// The day that lies `days` after 1970-01-01, or the nearest one that exists here.
+    /// The day `days` after 1970-01-01, clamped to the supported range.
     fn from_epoch_days(days: i64) -> Self {
         let days = days.clamp(Self::FIRST.epoch_days(), Self::LAST.epoch_days()) + EPOCH_DAYS;
         let era = days.div_euclid(DAYS_PER_ERA);
@@ -159,8 +159,8 @@ fn read_month_and_year(cursor: &mut Cursor<'_>, day: u8) -> Parse<CalendarDate> 
         .ok_or_else(|| Refusal::bad("there is no such day"))
 }
 
-/// `date-time`. A day of one digit ought to have a space before it; iOS and Outlook on Android leave it out, and would have nothing
-/// in Sent on the first nine days of each month.
+/// `date-time`. A one-digit day should be padded with a space, but iOS and Outlook on Android omit it. Rejecting that would leave
+/// their Sent mailbox without messages from the first nine days of each month.
 pub(crate) fn read_date_time(cursor: &mut Cursor<'_>) -> Parse<InternalDate> {
     cursor.expect(b'"')?;
     cursor.eat(b' ');

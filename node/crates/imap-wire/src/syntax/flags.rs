@@ -1,7 +1,7 @@
 //! Flags as arguments of STORE and APPEND (RFC 3501 2.3.2).
 //!
-//! Programs that copy mail from other servers bring flags of theirs, such as `\Indexed`, and `\Recent`, and would leave out the
-//! message if these were refused: what nobody can set is passed over. Thunderbird writes `( NonJunk)`.
+//! Flags that a client cannot set are ignored. Migration tools send `\Recent` and other servers' flags, such as `\Indexed`, and
+//! would skip the message if these were rejected. Extra spaces are accepted, because Thunderbird writes `( NonJunk)`.
 
 use mail_model::{FlagSet, Keyword, SystemFlags};
 

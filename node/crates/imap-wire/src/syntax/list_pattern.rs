@@ -1,9 +1,9 @@
 //! Patterns of LIST and LSUB (RFC 3501 6.3.8).
 //!
-//! All positions of the pattern that the name read so far can stand at are carried along as a set of bits, so that
-//! matching takes (length of the name) times (length of the pattern / 64) steps, whatever the wildcards are.
+//! The matcher tracks all reachable pattern positions in a bit set. Matching therefore takes (length of the name) times (length
+//! of the pattern / 64) steps, regardless of the wildcards.
 //!
-//! Invariant: of two wildcards in a row one is dropped, so that stepping over one never meets another.
+//! Invariant: adjacent wildcards are merged, so skipping one never reaches another.
 
 use mail_model::SEPARATOR;
 use unicode_normalization::UnicodeNormalization as _;
@@ -13,11 +13,11 @@ use crate::limits::PATTERN_BYTES_MAX;
 const WORD_BITS: usize = u64::BITS as usize;
 const INBOX: &str = "INBOX";
 
-/// A pattern over decoded names: `*` stands for anything, `%` for anything without a separator.
+/// A pattern over decoded names: `*` matches anything, `%` matches anything without a separator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListPattern {
     text: Vec<char>,
-    /// For each character of the pattern, the positions at which it stands; sorted by character.
+    /// For each character of the pattern, the positions at which it occurs. Sorted by character.
     positions: Vec<(char, Bits)>,
     stars: Bits,
     percents: Bits,
@@ -46,7 +46,7 @@ impl Bits {
 }
 
 impl ListPattern {
-    /// The pattern of decoded `text`; `None` when it is longer than [`PATTERN_BYTES_MAX`].
+    /// Compiles the decoded `text`. Returns `None` if it is longer than [`PATTERN_BYTES_MAX`].
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         if text.len() > PATTERN_BYTES_MAX {
@@ -92,14 +92,14 @@ impl ListPattern {
         !self.percents.is_empty()
     }
 
-    /// Whether it begins with this text, and with no wildcard in its place.
+    /// Whether the pattern begins with `text` literally, not through a wildcard.
     #[must_use]
     pub fn begins_with(&self, text: &str) -> bool {
         let mut own = self.text.iter();
         text.chars().all(|letter| own.next() == Some(&letter))
     }
 
-    /// Whether the whole of `name` fits. INBOX fits in any case, as the first part of a name.
+    /// Whether all of `name` matches. INBOX as the first component matches case-insensitively.
     #[must_use]
     pub fn matches(&self, name: &str) -> bool {
         let is_inbox = name
@@ -138,7 +138,7 @@ impl ListPattern {
         next
     }
 
-    /// A wildcard may also stand for nothing.
+    /// A wildcard may also match the empty string.
     fn pass_wildcards(&self, active: &mut Bits) {
         let mut carry = 0;
         for (at, word) in active.0.iter_mut().enumerate() {
@@ -189,7 +189,7 @@ mod tests {
         assert!(start.elapsed() < std::time::Duration::from_secs(5));
     }
 
-    /// The definition, without care for time.
+    /// A simple, slow reference implementation.
     fn reference(pattern: &[char], name: &[char]) -> bool {
         match pattern.split_first() {
             None => name.is_empty(),

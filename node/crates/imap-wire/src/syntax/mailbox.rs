@@ -7,7 +7,7 @@ use super::mutf7::decode_mutf7;
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 
-/// How a client writes and reads text.
+/// The text encoding that a client uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Encoding {
     /// Mailbox names are in modified UTF-7.
@@ -17,7 +17,7 @@ pub enum Encoding {
 }
 
 impl Encoding {
-    /// The text of a name or pattern, or why there is none.
+    /// Decodes a name or pattern. The error is the reply text.
     pub(crate) fn decode(self, wire: &[u8]) -> Result<String, String> {
         match self {
             Self::Ascii => decode_mutf7(wire).map_err(|error| error.to_string()),
@@ -26,16 +26,16 @@ impl Encoding {
     }
 }
 
-/// What the name is for. Decides the reply when it can never name a mailbox (RFC 5530).
+/// How the command uses the name. Selects the response code for an invalid name (RFC 5530).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Naming {
-    /// A mailbox that should be there: `NO [NONEXISTENT]`.
+    /// A mailbox that should exist: `NO [NONEXISTENT]`.
     Existing,
-    /// A mailbox to be made, or into which messages go: `NO [CANNOT]`, not TRYCREATE, since CREATE would fail too.
+    /// A mailbox to create, or a destination for messages: `NO [CANNOT]`, not TRYCREATE, since CREATE would fail too.
     New,
 }
 
-/// A name, and how the client has written it.
+/// A mailbox name together with the client's spelling of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GivenName {
     /// Its normal form.
@@ -49,7 +49,7 @@ pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<Mai
     read_given_name(cursor, naming).map(|given| given.name)
 }
 
-/// The same with its spelling.
+/// `mailbox`, keeping the client's spelling.
 pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<GivenName> {
     let wire = cursor.astring("a mailbox name")?;
     let code = match naming {

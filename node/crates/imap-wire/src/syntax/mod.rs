@@ -1,7 +1,7 @@
 //! The formal syntax that commands share (RFC 3501 9): characters, strings, numbers, and the arguments that more than
 //! one command has.
 //!
-//! Must not know: which command it reads for.
+//! Must not know: which command is being parsed.
 
 mod cursor;
 mod date;

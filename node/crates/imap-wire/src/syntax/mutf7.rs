@@ -1,23 +1,23 @@
 //! Modified UTF-7, in which IMAP4rev1 writes mailbox names (RFC 3501 5.1.3).
 //!
-//! Invariant: a text has exactly one form that is accepted, the one that [`encode_mutf7`] writes. Otherwise two names
-//! on the wire would be one mailbox, and what looks harmless could hide a separator or a wildcard.
+//! Invariant: only the canonical form, which [`encode_mutf7`] writes, is accepted. Otherwise two wire names could refer to one
+//! mailbox, and a harmless-looking name could hide a separator or a wildcard.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{GeneralPurpose, NO_PAD};
 
 const ENGINE: GeneralPurpose = GeneralPurpose::new(&base64::alphabet::IMAP_MUTF7, NO_PAD);
 
-/// Why octets are no modified UTF-7.
+/// Why input is not valid modified UTF-7.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidMutf7 {
     /// Octets outside of printable ASCII.
     #[error("modified UTF-7 is printable ASCII")]
     Character,
-    /// `&` without `-`, base64 that is none, or not UTF-16.
+    /// `&` without `-`, invalid base64, or invalid UTF-16.
     #[error("a shifted part of modified UTF-7 is broken")]
     Shift,
-    /// There is another, proper way to write the same text.
+    /// The text has a different canonical encoding.
     #[error("not the canonical modified UTF-7 of its text")]
     NotCanonical,
 }
@@ -25,7 +25,7 @@ pub enum InvalidMutf7 {
 /// Reads modified UTF-7.
 ///
 /// # Errors
-/// When it is broken or not canonical.
+/// Fails if the input is malformed or not canonical.
 pub fn decode_mutf7(wire: &[u8]) -> Result<String, InvalidMutf7> {
     let wire = std::str::from_utf8(wire).map_err(|_| InvalidMutf7::Character)?;
     if !wire.bytes().all(|byte| matches!(byte, 0x20..=0x7E)) {

@@ -1,7 +1,7 @@
 //! Sets of sequence numbers and UIDs (RFC 3501 `sequence-set`), and what they mean in a mailbox.
 //!
-//! Invariants: a [`SequenceSet`] is `$` or has 1 to [`SEQUENCE_MEMBERS_MAX`] members; [`NumberRanges`] ascend, do not touch, and
-//! hold no zero.
+//! Invariants: a [`SequenceSet`] is `$` or has 1 to [`SEQUENCE_MEMBERS_MAX`] members. [`NumberRanges`] are ascending, neither
+//! overlap nor adjoin, and never contain zero.
 
 use std::num::NonZeroU32;
 use std::ops::RangeInclusive;
@@ -13,20 +13,20 @@ use crate::refusal::{Parse, Refusal};
 /// `seq-number`; `None` is `*`.
 type Bound = Option<NonZeroU32>;
 
-/// A set as the client wrote it; `*` is still open.
+/// A set as the client wrote it, with `*` unresolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SequenceSet(Vec<(Bound, Bound)>);
 
 impl SequenceSet {
-    /// Whether it is `$`, the saved result of a search (RFC 5182). The session knows what that is: here it has no members.
+    /// Whether the set is `$`, the saved search result (RFC 5182). The session resolves it. Here it has no members.
     #[must_use]
     pub fn is_saved(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// What the set means where the largest number in use is `largest`: EXISTS for sequence numbers, the highest UID
-    /// of the mailbox for UIDs, zero when it is empty. Ends of a range may come in either order; `*` is `largest`, so
-    /// `559:*` always has the last message in it (RFC 3501 6.4.8).
+    /// Resolves the set against `largest`, the largest number in use: EXISTS for sequence numbers, the highest UID for UIDs, or
+    /// zero for an empty mailbox. The ends of a range may be in either order. `*` is `largest`, so `559:*` always includes the
+    /// last message (RFC 3501 6.4.8).
     #[must_use]
     pub fn resolve(&self, largest: u32) -> NumberRanges {
         let number = |bound: Bound| bound.map_or(largest, NonZeroU32::get);
@@ -39,14 +39,14 @@ impl SequenceSet {
             .collect()
     }
 
-    /// Whether no member lies above `largest`. A sequence number that does is an error of the client; a UID is not.
+    /// Whether no member exceeds `largest`. Exceeding it is a client error for sequence numbers, but not for UIDs.
     #[must_use]
     pub fn is_within(&self, largest: u32) -> bool {
         let fits = |bound: Bound| bound.map_or(largest != 0, |number| number.get() <= largest);
         self.0.iter().all(|(one, other)| fits(*one) && fits(*other))
     }
 
-    /// Whether it is made only of `*` and `1:*`, which name the last message and all messages without a count of them.
+    /// Whether the set consists only of `*` and `1:*`, which do not depend on the client knowing the message count.
     #[must_use]
     pub fn needs_no_count(&self) -> bool {
         self.is_within(1) && self.0.iter().all(|(one, other)| one.is_none() || other.is_none())
@@ -65,7 +65,7 @@ impl NumberRanges {
         after.checked_sub(1).is_some_and(|at| number <= self.0[at].1)
     }
 
-    /// The ranges, ascending. They may reach far beyond what a mailbox holds: intersect, do not count through them.
+    /// The ranges, ascending. They may extend far beyond the mailbox, so intersect them instead of enumerating their numbers.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = RangeInclusive<u32>> + '_ {
         self.0.iter().map(|(first, last)| *first..=*last)
     }
@@ -81,14 +81,14 @@ impl NumberRanges {
         Self(self.0.iter().flat_map(cut).collect())
     }
 
-    /// Whether nothing is in it.
+    /// Whether the set is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
-/// Of ranges in any order, without zero. Empty ones do not count.
+/// Accepts ranges in any order. They must not contain zero. Empty ranges are ignored.
 impl FromIterator<RangeInclusive<u32>> for NumberRanges {
     fn from_iter<I: IntoIterator<Item = RangeInclusive<u32>>>(ranges: I) -> Self {
         let ranges = ranges.into_iter().filter(|range| !range.is_empty());

@@ -1,4 +1,4 @@
-//! What holds for any octets: no panic, bounded memory, and events that do not depend on packets.
+//! Properties for arbitrary input: no panic, bounded memory, and events that do not depend on packet boundaries.
 
 use imap_wire::limits::{APPEND_MESSAGES_MAX, AppendLimit, COMMAND_BYTES_MAX, INPUT_BYTES_MAX, LINE_BYTES_MAX};
 use imap_wire::response::Code;
@@ -13,7 +13,7 @@ fn machine(state: SessionState) -> ImapServer {
     machine
 }
 
-/// Takes all events that there are; chunks of a message are joined, every message is accepted.
+/// Collects all pending events. Accepts every message and joins its chunks.
 fn drain(machine: &mut ImapServer, events: &mut Vec<Event>) {
     while let Some(event) = machine.poll() {
         match &event {
@@ -146,7 +146,7 @@ proptest! {
         state in state(),
         cuts in prop::collection::vec(any::<prop::sample::Index>(), 0..6),
     ) {
-        // Where a NUL ends a message, the octets before it in its packet are not handed on.
+        // When a NUL aborts a message, the octets before it in the same packet are not delivered.
         prop_assume!(!octets.contains(&0));
         let whole = events_of(state, &[&octets]);
         let mut cuts: Vec<usize> = cuts.iter().map(|cut| cut.index(octets.len() + 1)).collect();

@@ -1,4 +1,4 @@
-//! Transcripts, one for each command, and for what the machine answers by itself.
+//! Transcripts for each command, and for the replies that the state machine generates itself.
 
 use crate::harness::{selected_transcript, transcript};
 

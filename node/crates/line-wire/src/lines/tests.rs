@@ -1,4 +1,4 @@
-//! What any protocol may rely on.
+//! Tests of the guarantees that every protocol relies on.
 
 use super::*;
 
@@ -23,7 +23,7 @@ fn open() -> (Toy, Instant) {
     (Lines::new(&RULES, now), now)
 }
 
-/// What `input` leads to until more is needed.
+/// Feeds `input` and returns the resulting items, until more input is needed.
 fn read(lines: &mut Toy, input: &[u8], now: Instant) -> Vec<String> {
     assert_eq!(lines.receive(input, now), input.len());
     let text = |line: &[u8]| String::from_utf8_lossy(line).into_owned();

@@ -1,7 +1,7 @@
 //! The difference between the stored bytes of a message and its downgraded form.
 //!
-//! Invariants: edits stand in order and do not overlap. The new text of an edit belongs to the first byte that it replaces, so each
-//! piece of a message can be edited by itself.
+//! Invariants: edits are sorted and do not overlap. An edit's new text is attached to the first byte that it replaces, so each
+//! chunk of a message can be edited independently.
 
 use std::ops::Range;
 
@@ -19,7 +19,7 @@ struct Edit {
     text: RawText,
 }
 
-/// See the head of this file. Offsets count without what a delivery puts before the message.
+/// The edits that turn a stored message into its downgraded form. Offsets exclude the prefix that a delivery adds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
 pub struct Edits(#[n(0)] Vec<Edit>);
@@ -40,7 +40,7 @@ impl Edits {
         self.0.iter().flat_map(|edit| [edit.start, edit.end]).is_sorted()
     }
 
-    /// How many bytes the first `offset` stored bytes become.
+    /// The length of the first `offset` stored bytes after editing.
     #[must_use]
     pub fn position(&self, offset: u64) -> u64 {
         let before = self.0.iter().take_while(|edit| edit.start < offset);
@@ -49,7 +49,7 @@ impl Edits {
         })
     }
 
-    /// What becomes of the stored `bytes` that stand at `start`; `None` if they stay.
+    /// Applies the edits to the stored `bytes` at offset `start`. Returns `None` if they are unchanged.
     #[must_use]
     pub fn apply(&self, bytes: &[u8], start: u64) -> Option<Vec<u8>> {
         let end = start + bytes.len() as u64;

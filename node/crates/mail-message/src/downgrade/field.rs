@@ -1,5 +1,5 @@
-//! One header field in ASCII (RFC 6858 2). The RFC drops what it cannot show. Here that is encoded instead, since a POP3 client
-//! deletes the original.
+//! Downgrades one header field to ASCII (RFC 6858 2). The RFC drops content that ASCII cannot represent. This module encodes it
+//! instead, because a POP3 client deletes the original.
 //!
 //! | what has UTF-8 | becomes |
 //! |---|---|
@@ -18,17 +18,17 @@ use crate::limits::{EDITS_BYTES_MAX, ENCODED_PIECE_BYTES_MAX, FIELD_GROWTH_MAX, 
 use crate::params::{Param, content_type, disposition, param_value};
 use crate::part::{EnvelopeAddress, RawText};
 
-/// An address that belongs to nobody (RFC 6858 2.1).
+/// A placeholder address that cannot exist (RFC 6858 2.1).
 const INVALID: &str = "<invalid@internationalized-address.invalid>";
 
-/// [`in_ascii`] for mail that leaves. A field also stays as it is if it would lose an address or grow too much.
+/// [`in_ascii`] for outbound mail. Also leaves a field unchanged if it would lose an address or grow too much.
 pub(crate) fn in_ascii_for_sending(field: &[u8]) -> Option<Vec<u8>> {
     let bytes_max = EDITS_BYTES_MAX.min(FIELD_GROWTH_MAX * field.len());
     in_ascii(field)
         .filter(|ascii| ascii.len() <= bytes_max && memchr::memmem::find(ascii, INVALID.as_bytes()).is_none())
 }
 
-/// A whole `field` in ASCII, with the line end that it had; `None` if it stays as it is.
+/// Converts a whole `field` to ASCII, keeping its line ending. Returns `None` if it is unchanged.
 pub(super) fn in_ascii(field: &[u8]) -> Option<Vec<u8>> {
     if field.is_ascii() {
         return None;
@@ -84,7 +84,8 @@ fn addresses(value: &[u8], is_from: bool, budget: &mut Budget) -> String {
     list
 }
 
-/// Joins what an unquoted comma has split, as in `Müller, Hans <h@a.org>`, or in the author `Ann @ Café, Inc. <ann@a.org>`.
+/// Rejoins names that an unquoted comma has split, as in `Müller, Hans <h@a.org>`, or in the From value `Ann @ Café, Inc.
+/// <ann@a.org>`.
 fn with_whole_names(rows: Vec<EnvelopeAddress>, is_from: bool) -> Vec<EnvelopeAddress> {
     let is_no_host = |host: &[u8]| host.is_empty() || is_from && !host.contains(&b'.');
     let is_word = |row: &EnvelopeAddress| row.name.is_none() && row.host.as_deref().is_some_and(is_no_host);
@@ -171,7 +172,8 @@ fn encoded_words(text: &str) -> String {
     format!("=?utf-8?q?{}?=", pieces(text, '=', "-").join("?=\r\n =?utf-8?q?"))
 }
 
-/// `text` in pieces that each fit a line and cut no character. Letters, digits and `plain` stay; other bytes get `mark`.
+/// Splits `text` at character boundaries into pieces that each fit a line. Bytes other than letters, digits and `plain` are
+/// hex-escaped with `mark`.
 fn pieces(text: &str, mark: char, plain: &str) -> Vec<String> {
     let mut pieces: Vec<String> = Vec::new();
     for letter in text.chars() {

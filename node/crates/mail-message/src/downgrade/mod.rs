@@ -1,11 +1,12 @@
-//! The downgraded form of a message with UTF-8 in its headers, for programs that expect ASCII there (RFC 6858).
+//! Downgrades a message with UTF-8 in its headers, for clients that expect ASCII headers (RFC 6858).
 //!
-//! It is worked out once, while the message arrives, and stored as [`Edits`] with a structure of its own. So it never changes with
-//! the program, and any range of it can be read without the rest.
+//! The downgraded form is computed once, while the message arrives, and stored as [`Edits`] with its own structure. It therefore
+//! stays the same across software versions, and any range of it can be read independently.
 //!
 //! Invariants
-//! - Only header fields change, those of parts and of attached messages too. The message keeps its parts.
-//! - A field stays as it is if it is not UTF-8, is longer than [`FIELD_BYTES_MAX`], or comes when [`EDITS_BYTES_MAX`] is used up.
+//! - Only header fields change, including those of parts and attached messages. The message keeps its parts.
+//! - A field is left unchanged if it is not UTF-8, is longer than [`FIELD_BYTES_MAX`], or comes after [`EDITS_BYTES_MAX`] is used
+//!   up.
 
 mod edits;
 mod field;
@@ -18,18 +19,18 @@ use crate::limits::{EDITS_BYTES_MAX, FIELD_BYTES_MAX, VALUE_OVERHEAD};
 use crate::part::Structure;
 use crate::reader::StructureReader;
 
-/// Downgrades a message that streams by.
+/// Downgrades a message as a stream.
 #[derive(Debug)]
 pub struct Downgrader {
-    /// Reads what leaves, and so knows where headers are.
+    /// Parses the output, to track where headers are.
     reader: StructureReader,
-    /// The field that may still go on.
+    /// The current field, which may have more continuation lines.
     field: Vec<u8>,
-    /// Bytes that have come.
+    /// Input bytes consumed.
     offset: u64,
     is_at_line_start: bool,
     edits: Edits,
-    /// What is left of [`EDITS_BYTES_MAX`]. It bounds the work, too: at zero no field is looked at.
+    /// The remainder of [`EDITS_BYTES_MAX`]. It also bounds the work: at zero, no more fields are examined.
     room: usize,
 }
 
@@ -53,7 +54,7 @@ impl Downgrader {
         self.reader.state_bytes() + self.field.len() + (EDITS_BYTES_MAX - self.room)
     }
 
-    /// Takes the next bytes, and gives those of the downgraded form to `sink`.
+    /// Consumes the next chunk and passes the downgraded bytes to `sink`.
     pub fn push(&mut self, chunk: &[u8], sink: &mut impl FnMut(&[u8])) {
         let mut rest = chunk;
         while let Some(first) = rest.first() {
@@ -62,7 +63,7 @@ impl Downgrader {
             if self.is_at_line_start && !matches!(first, b' ' | b'\t') {
                 self.end_field(sink);
             }
-            // Neither the empty line nor a delimiter is held: they end a header.
+            // Do not buffer the empty line or a delimiter, since they end a header.
             let begins_field = self.is_at_line_start && self.reader.is_in_header() && first.is_ascii_alphanumeric();
             if (begins_field || !self.field.is_empty()) && self.field.len() + piece.len() <= FIELD_BYTES_MAX {
                 self.field.extend_from_slice(piece);
@@ -76,7 +77,7 @@ impl Downgrader {
         }
     }
 
-    /// The message has ended: what has changed, and the structure of the result.
+    /// Ends the message. Returns the edits and the structure of the downgraded form.
     pub fn finish(mut self, sink: &mut impl FnMut(&[u8])) -> (Edits, Structure) {
         self.end_field(sink);
         (self.edits, self.reader.finish())
@@ -110,9 +111,10 @@ impl Downgrader {
     }
 }
 
-/// The downgraded form of a small message, or of the fields that a delivery puts before one.
+/// Downgrades a small message, or the fields that a delivery prepends to one.
 ///
-/// Those fields are downgraded at each reading, and their size is stored: what becomes of them must never change.
+/// Those fields are downgraded on every read, but their downgraded size is stored. The output for them must therefore never
+/// change.
 #[must_use]
 pub fn downgraded(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len());

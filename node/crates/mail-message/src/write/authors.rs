@@ -1,8 +1,8 @@
-//! The one reader of the From field: everybody whom a mail client might show as the author of a message.
+//! The only parser of authors from the From field. It finds every address that a mail client might show as the author.
 //!
-//! Clients disagree about malformed fields, so every address counts that one of them may take for the author's. Quoted names and
-//! comments are free text. So is an unquoted name with an `@`, as in `Ann @ Shop <ann@shop.example>`, unless it is one word
-//! with a dotted domain. A colon begins a new name.
+//! Clients disagree about malformed fields, so any address that some client may treat as the author counts. Quoted names and
+//! comments are free text. So is an unquoted name with an `@`, as in `Ann @ Shop <ann@shop.example>`, unless it is one word with
+//! a dotted domain. A colon begins a new name.
 
 use mail_model::{Address, Domain};
 
@@ -13,10 +13,10 @@ use crate::decode_text;
 use crate::limits::{AUTHORS_MAX, WRITTEN_LINE_BYTES_MAX};
 use crate::params::{comment_len, unquote};
 
-/// What separates the labels of a domain (RFC 3490 3.1).
+/// The characters that separate the labels of a domain (RFC 3490 3.1).
 const DOTS: [char; 4] = ['.', '\u{3002}', '\u{ff0e}', '\u{ff61}'];
 
-/// What a From field names.
+/// An author in a From field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Author {
     /// An address.
@@ -27,7 +27,7 @@ pub enum Author {
     Unreadable(String),
 }
 
-/// The authors in all From fields of a header. A field without a readable address stands for all of them.
+/// Returns the authors in all From fields of a header. If one field has no readable address, only that field is returned.
 #[must_use]
 pub fn authors(header: &[u8]) -> Vec<Author> {
     let mut authors = Vec::new();
@@ -87,7 +87,7 @@ fn addresses(value: &[u8]) -> Option<Vec<Address>> {
 fn addresses_in_name(name: &[u8]) -> Option<Vec<Address>> {
     let mut found = Vec::new();
     let mut text = decode_text(name);
-    // A quote from an encoded word quotes nothing (RFC 2047 6.2).
+    // A quote inside an encoded word does not start a quoted string (RFC 2047 6.2).
     if memchr::memmem::find(name, b"=?").is_some() {
         text.retain(|letter| letter != '"');
     }
@@ -135,7 +135,7 @@ fn parse(local: &[u8], host: &[u8]) -> Option<Address> {
     Address::of(str::from_utf8(local).ok()?, domain).ok()
 }
 
-/// Where a span stands in its item of the address list.
+/// The position of a span within its item of the address list.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     /// The item has no angle brackets.
@@ -149,7 +149,7 @@ enum Place {
 struct Span {
     place: Place,
     text: Vec<u8>,
-    /// Outside of quotes.
+    /// Whether it has an at sign outside quotes.
     has_at_sign: bool,
 }
 

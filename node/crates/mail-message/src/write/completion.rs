@@ -1,13 +1,14 @@
-//! Makes a message fit for SMTP while it streams through. A submitted one is completed (RFC 6409 section 8): it gets Date,
-//! Message-ID and From where they are missing, and loses Bcc. In every message, lines end with CR LF and long lines are encoded.
+//! Rewrites a streamed message so that it is valid for SMTP. A submitted message is completed (RFC 6409 section 8): missing Date,
+//! Message-ID and From fields are added, and Bcc is removed. In every message, lines end with CR LF and long lines are encoded.
 //! For a server without 8BITMIME, 8-bit text is encoded too (RFC 6152 section 3).
 //!
 //! Invariants
-//! - A message that needs none of this comes out byte for byte.
-//! - Nothing is encoded inside `multipart/signed` or `multipart/encrypted`, or under a DKIM signature. Only the conversion to 7 bits
-//!   does that, because the message could not be delivered otherwise.
-//! - Memory holds one header and [`SUBMITTED_HELD_BYTES_MAX`] of its body. The header names the encoding, so a part without one
-//!   stays as it is if its first long line comes later. The conversion to 7 bits encodes every part that is so large.
+//! - A message that needs none of this is passed through byte for byte.
+//! - Nothing is encoded inside `multipart/signed` or `multipart/encrypted`, or under a DKIM signature. The exception is the
+//!   conversion to 7 bits, because the message could not be delivered otherwise.
+//! - One header and [`SUBMITTED_HELD_BYTES_MAX`] of its body are buffered. The header declares the encoding, so an unencoded part
+//!   stays unchanged if its first long line comes after that limit. The conversion to 7 bits encodes every part that exceeds the
+//!   limit.
 
 #[cfg(test)]
 mod tests;
@@ -34,11 +35,11 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// Values for the fields that a message may lack.
 #[derive(Clone, Debug)]
 pub struct Additions {
-    /// When it is submitted.
+    /// The submission time.
     pub date: InternalDate,
     /// With angle brackets.
     pub message_id: String,
-    /// The sender of the envelope, if there is one.
+    /// The envelope sender, if there is one.
     pub from: Option<String>,
 }
 
@@ -47,11 +48,11 @@ pub struct Additions {
 #[error("a header is too large")]
 pub struct HeaderTooLarge;
 
-/// What a message is made fit for.
+/// The purpose of the rewrite.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Goal {
     Submission,
-    /// A submission that gets a signature, so the next server must find nothing to change.
+    /// A submission that will be signed, so the next server must find nothing to change.
     Signing,
     ShortLines,
     SevenBit,
@@ -62,7 +63,7 @@ enum Goal {
 enum Entity {
     Message,
     Part,
-    /// A part of a digest holds a message, unless it says otherwise (RFC 2046 5.1.5).
+    /// A part of a digest, whose default type is a message (RFC 2046 5.1.5).
     DigestPart,
 }
 
@@ -83,16 +84,16 @@ impl State {
 /// Rewrites one message.
 pub struct Completion {
     goal: Goal,
-    /// Of a submitted message, until its own header has ended.
+    /// Set for a submitted message, until its top-level header has ended.
     additions: Option<Additions>,
     authors: Vec<Author>,
     state: State,
-    /// The header that is not written yet, and what is held of its body.
+    /// The header that is not written yet, and the buffered start of its body.
     header: Vec<u8>,
     held: Vec<u8>,
     /// The boundary of each open multipart, and the kind of its parts.
     multiparts: Vec<(Vec<u8>, Entity)>,
-    /// What has come of the current line and was not passed on.
+    /// The buffered part of the current line.
     line: Vec<u8>,
     is_in_long_line: bool,
 }
@@ -110,7 +111,7 @@ impl Completion {
         Self::with(Goal::Signing, Some(additions))
     }
 
-    /// For somebody else's message: only its long lines change.
+    /// For a message from another sender. Only its long lines change.
     #[must_use]
     pub fn for_short_lines() -> Self {
         Self::with(Goal::ShortLines, None)
@@ -137,7 +138,7 @@ impl Completion {
         }
     }
 
-    /// Takes the next bytes, and appends to `out` what is ready.
+    /// Consumes the next bytes and appends the completed output to `out`.
     pub fn push(&mut self, mut bytes: &[u8], out: &mut Vec<u8>) {
         let full = WRITTEN_LINE_BYTES_MAX + "\r\n".len();
         let mut line = take(&mut self.line);
@@ -158,7 +159,7 @@ impl Completion {
                     },
                     out,
                 );
-                // A last CR waits for its LF.
+                // Keep a trailing CR, since its LF may follow.
                 let done = if ends_line { line.len() } else { text.len() };
                 line.drain(..done);
             }
@@ -166,7 +167,7 @@ impl Completion {
         self.line = line;
     }
 
-    /// The bytes that it holds back now.
+    /// The number of bytes currently buffered.
     #[must_use]
     pub fn held_bytes(&self) -> usize {
         self.header.len() + self.held.len()
@@ -175,7 +176,7 @@ impl Completion {
     /// Appends the rest to `out`, and returns the authors that the client has named.
     ///
     /// # Errors
-    /// Only for a submitted message. The output is incomplete then, and the message has to be refused.
+    /// Fails only for a submitted message. The output is then incomplete, and the message must be rejected.
     pub fn finish(mut self, out: &mut Vec<u8>) -> Result<Vec<Author>, HeaderTooLarge> {
         if !self.line.is_empty() || self.is_in_long_line {
             self.push(b"\n", out);
@@ -226,7 +227,7 @@ impl Completion {
         }
     }
 
-    /// If the line is a delimiter: how many multiparts stay open, and what follows it.
+    /// If the line is a delimiter, returns how many multiparts stay open, and the next state.
     fn delimiter(&self, piece: Piece<'_>) -> Option<(usize, State)> {
         let text = piece.text.strip_prefix(b"--").filter(|_| !piece.is_long)?;
         let mut open = self.multiparts.iter().enumerate().rev();
@@ -247,7 +248,7 @@ impl Completion {
         })
     }
 
-    /// Writes what is held back.
+    /// Flushes the buffered header and body.
     fn end_part(&mut self, out: &mut Vec<u8>) {
         match self.state {
             State::Header(_) => {
@@ -272,11 +273,11 @@ impl Completion {
         }
     }
 
-    /// Changes only the header of the message itself.
+    /// Completes the top-level header. Other headers are left unchanged.
     fn complete_header(&mut self) {
         let Some(additions) = self.additions.take() else { return };
         let header = &mut self.header;
-        // It would hide the first field from us, but not from every reader.
+        // A byte order mark would hide the first field from this parser, but not from every client.
         if header.starts_with(BYTE_ORDER_MARK) {
             header.drain(..BYTE_ORDER_MARK.len());
         }
@@ -296,12 +297,12 @@ impl Completion {
         add_missing(header, "Message-ID", &additions.message_id);
     }
 
-    /// The authors of the header as it will be written: an added blank can change where a quoted name ends.
+    /// The authors of the header as it will be written, because an inserted space can change where a quoted name ends.
     fn written_authors(&self) -> Vec<Author> {
         let mut written = Vec::new();
         self.append_header(&mut written);
         let mut found = authors(&written);
-        // A break before the colon hides a field from us, but not from a reader that unfolds first.
+        // A line break before the colon hides a field from this parser, but not from a client that unfolds first.
         for author in authors(&self.header) {
             if !found.contains(&author) {
                 found.push(author);
@@ -338,7 +339,7 @@ impl Completion {
         }
     }
 
-    /// Decides by the header how its body is treated.
+    /// Decides from the header how to process its body.
     fn begin_body(&mut self, entity: Entity) -> State {
         let keep = State::body(Recoding::Keep);
         if self.keeps_signature() {
@@ -381,7 +382,7 @@ impl Completion {
                 State::Holding(entity)
             }
             (b"message", b"rfc822" | b"global", _) => State::Header(Entity::Message),
-            // RFC 2045 6.4 allows them no encoding.
+            // RFC 2045 6.4 forbids encoding these.
             (b"message", ..) => return keep,
             (.., b"7bit" | b"8bit" | b"binary") => State::Holding(entity),
             _ => return keep,
@@ -397,7 +398,7 @@ impl Completion {
         add_missing(&mut self.header, ENCODING, name);
     }
 
-    /// Makes the part quoted-printable. `next` is the text that follows what is held.
+    /// Switches the part to quoted-printable. `next` is the text that follows the buffered body.
     fn quote_held(&mut self, entity: Entity, next: &[u8], out: &mut Vec<u8>) {
         if entity == Entity::Message {
             add_missing(&mut self.header, "MIME-Version", "1.0");

@@ -4,11 +4,11 @@ use jiff::Timestamp;
 use jiff::tz::Offset;
 use mail_model::InternalDate;
 
-/// A day into the year 0, and a day before the year 10000: what any zone can write with four digits.
+/// From one day into the year 0 to one day before the year 10000, so that the year has four digits in any zone.
 const SECONDS_WRITABLE: std::ops::RangeInclusive<i64> = -62_167_132_800..=253_402_207_200;
 
-/// As in `Tue, 24 Nov 2026 21:07:49 +0100`. A time that four digits of a year cannot write becomes the nearest that
-/// they can; an offset of more than a day becomes `+0000`.
+/// Formats a date like `Tue, 24 Nov 2026 21:07:49 +0100`. The time is clamped to four-digit years. An offset of more than a day
+/// becomes `+0000`.
 #[must_use]
 pub fn rfc5322_date(date: InternalDate) -> String {
     let offset = Offset::from_seconds(i32::from(date.offset_minutes) * 60).unwrap_or(Offset::UTC);

@@ -6,10 +6,10 @@
 use super::raw_header::{RawField, fields, lines};
 use crate::limits::{ENCODED_LINE_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
 
-/// Fields in which a blank between two items means nothing.
+/// Fields in which whitespace between items is insignificant.
 const LISTS: [&str; 5] = ["To", "Cc", "Reply-To", "References", "In-Reply-To"];
 
-/// What is done to the lines of a body.
+/// How the lines of a body are re-encoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Recoding {
     Keep,
@@ -17,7 +17,7 @@ pub(super) enum Recoding {
     BreakBase64,
     /// Long lines of quoted-printable get soft line breaks.
     BreakQuoted,
-    /// The same, and bytes above 127 that were left in quoted-printable are escaped.
+    /// Long lines of quoted-printable get soft line breaks, and raw bytes above 127 are escaped.
     EscapeQuoted,
     /// All lines become quoted-printable.
     Quote,
@@ -170,7 +170,7 @@ pub(super) fn append_broken(header: &[u8], out: &mut Vec<u8>) {
     }
 }
 
-/// Folds before blanks, and in a list also between its items.
+/// Folds before whitespace, and in a list also between its items.
 fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
     let is_blank = |byte: u8| matches!(byte, b' ' | b'\t');
     let mut is_quoted = false;
@@ -191,11 +191,11 @@ fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
         out.extend_from_slice(word);
         column += word.len();
     }
-    // A line of blanks must not become the empty line that ends the header.
+    // A whitespace-only line must not become the empty line that ends the header.
     out.extend_from_slice(if column == 0 { b" \r\n" } else { b"\r\n" });
 }
 
-/// A Subject field as encoded words (RFC 2047), between which a fold adds no blank.
+/// Rewrites a Subject field as encoded words (RFC 2047), because folding between them adds no space to the text.
 fn encoded_subject(field: RawField<'_>) -> Option<Vec<u8>> {
     let value = field.value();
     if !field.is("Subject") || str::from_utf8(&value).is_err() {

@@ -1,7 +1,7 @@
-//! Writing mail: dates, the fields that a delivery puts before a message, and notices about what became of
-//! a message. `completion` makes a message fit for SMTP.
+//! Writes mail: dates, the trace fields that a delivery prepends, and delivery status notifications (DSNs). `completion` makes a
+//! message valid for SMTP.
 //!
-//! Invariant: nothing from outside can end a field. Lines end with CR LF.
+//! Invariant: untrusted input cannot terminate a field. Lines end with CR LF.
 
 mod authors;
 mod completion;

@@ -1,10 +1,10 @@
-//! A notice to a sender about what became of a message (RFC 3464, RFC 6522, RFC 6533): words for a person, fields for a program,
-//! and the message or its header.
+//! Builds a delivery status notification, or DSN (RFC 3464, RFC 6522, RFC 6533). It has a human-readable text, machine-readable
+//! status fields, and the original message or its header.
 //!
 //! Invariants
-//! - It says that a program wrote it (RFC 3834). Whoever sends it does so from `<>`, so that nothing answers it.
-//! - Text from outside never begins a line, so it cannot forge a field or end a part.
-//! - It is ASCII in short lines, which every server takes. Only a message that is returned whole keeps its bytes.
+//! - A DSN is marked as auto-submitted (RFC 3834). The caller sends it from `<>`, so that nothing replies to it.
+//! - Untrusted text never begins a line, so it cannot forge a field or end a part.
+//! - A DSN is ASCII with short lines, which every server accepts. Only a message that is returned in full keeps its bytes.
 
 #[cfg(test)]
 mod tests;
@@ -17,74 +17,74 @@ use super::long_lines::{Piece, Recoder, Recoding};
 use crate::downgrade::downgraded;
 use crate::limits::{NOTICE_HEADER_BYTES_MAX, NOTICE_RETURNED_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
 
-/// What became of the message, for all recipients of one notice (RFC 3464 2.3.3).
+/// The delivery outcome, shared by all recipients of one DSN (RFC 3464 2.3.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeAction {
-    /// It is given up.
+    /// Delivery failed permanently.
     Failed,
-    /// It still waits.
+    /// The message is still queued.
     Delayed {
-        /// When it will be given up.
+        /// When retries will stop.
         until: InternalDate,
     },
-    /// It went to a server that sends no notice of success.
+    /// The message was relayed to a server that sends no success DSN.
     Relayed,
-    /// It is in the mailbox.
+    /// The message was delivered to the mailbox.
     Delivered,
-    /// It reached an alias or a forwarding address, and goes on from there.
+    /// The message reached an alias or a forwarding address, and is forwarded from there.
     Expanded,
 }
 
-/// One recipient of a notice. Any text is safe here.
+/// One recipient that a DSN reports on. The strings may contain untrusted text.
 #[derive(Clone, Copy, Debug)]
 pub struct Reported<'a> {
     /// The forward path without brackets.
     pub address: &'a str,
     /// `ORCPT`, as in [`mail_model::RecipientDsn::original`].
     pub original: Option<&'a str>,
-    /// Whether the original recipient has the message in a mailbox, so that only its forwarding is concerned.
+    /// Whether the original recipient has a copy in a mailbox, so that the DSN concerns only the forwarding.
     pub has_copy: bool,
     /// The enhanced status code.
     pub status: StatusCode,
-    /// Why: our reason as the end of a sentence, or the reply of the far side with its code. May be empty.
+    /// The reason: a local explanation that completes a sentence, or the remote server's reply with its code. May be empty.
     pub words: &'a str,
-    /// Whether the words are a reply of the far side.
+    /// Whether `words` is a reply from the remote server.
     pub is_reply: bool,
     /// The name of the server that was tried last.
     pub remote: Option<&'a str>,
 }
 
-/// See the module.
+/// The contents of one delivery status notification (DSN).
 #[derive(Clone, Copy, Debug)]
 pub struct Notice<'a> {
     /// The name of this server.
     pub host: &'a str,
-    /// The transaction, as its `250` named it.
+    /// The transaction id, as given in its `250` reply.
     pub id: &'a str,
-    /// Tells the notices about one transaction apart in their Message-IDs: letters, digits and dots.
+    /// Distinguishes the Message-IDs of several DSNs for one transaction. Letters, digits and dots.
     pub mark: &'a str,
-    /// Who is told, without brackets; empty for the postmaster.
+    /// The recipient of the DSN, without brackets. Empty for the postmaster.
     pub to: &'a str,
-    /// What the sender asked for with MAIL.
+    /// The DSN parameters of the MAIL command.
     pub dsn: &'a MessageDsn,
-    /// When the message was taken.
+    /// When the message was accepted.
     pub arrived: InternalDate,
-    /// Now.
+    /// The current time.
     pub date: InternalDate,
-    /// What became of it.
+    /// The delivery outcome.
     pub action: NoticeAction,
-    /// For whom; one at least.
+    /// The recipients to report on. At least one.
     pub recipients: &'a [Reported<'a>],
-    /// Another sentence for whoever reads it.
+    /// An additional sentence for the human-readable part.
     pub remark: Option<&'a str>,
 }
 
 impl Notice<'_> {
-    /// How many bytes from the start of the message [`Self::message`] wants.
+    /// How many bytes from the start of the original message [`Self::message`] needs.
     #[must_use]
     pub fn wanted_bytes(&self) -> usize {
         match self.may_return_all() {
-            // The last byte shows that the message is too large.
+            // One extra byte reveals that the message is too large.
             true => NOTICE_RETURNED_BYTES_MAX + 1,
             false => NOTICE_HEADER_BYTES_MAX,
         }
@@ -95,8 +95,8 @@ impl Notice<'_> {
         self.action == NoticeAction::Failed && self.dsn.returned == Some(Returned::Full)
     }
 
-    /// The whole notice. `beginning` has [`Self::wanted_bytes`] of the message that it is about, or all of a shorter one, or
-    /// nothing of one that cannot be read.
+    /// Builds the complete DSN. `beginning` holds the first [`Self::wanted_bytes`] of the original message, or all of it if it is
+    /// shorter. It is empty if the message cannot be read.
     #[must_use]
     pub fn message(&self, beginning: &[u8]) -> Vec<u8> {
         let returns_all = self.may_return_all() && self.can_enclose(beginning);
@@ -245,7 +245,7 @@ fn enclosed(message: &[u8]) -> Vec<u8> {
     .concat()
 }
 
-/// The lines that have an end, without it.
+/// The terminated lines of `text`, without their line endings.
 fn whole_lines(text: &[u8]) -> impl Iterator<Item = &[u8]> + Clone {
     let lines = text.split_inclusive(|byte| *byte == b'\n');
     lines

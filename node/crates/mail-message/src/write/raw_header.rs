@@ -1,4 +1,4 @@
-//! A whole header in memory, as it was written. Its lines end with CR LF, and the empty line is not part of it.
+//! Helpers for a complete, unparsed header in memory. Its lines end with CR LF, and it excludes the empty line.
 
 use crate::header_filter::continues_list;
 
@@ -47,7 +47,8 @@ pub(super) fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     bytes.split_inclusive(|byte| *byte == b'\n')
 }
 
-/// The fields of a header. A line that is no field belongs to the one before it, because some programs fold without a blank.
+/// The fields of a header. A non-field line belongs to the preceding field, because some programs fold without leading
+/// whitespace.
 pub(super) fn fields(mut header: &[u8]) -> impl Iterator<Item = RawField<'_>> {
     std::iter::from_fn(move || {
         let mut lines = lines(header);
@@ -64,7 +65,7 @@ pub(super) fn value_of(header: &[u8], name: &str) -> Option<Vec<u8>> {
     fields(header).find(|field| field.is(name)).map(RawField::value)
 }
 
-/// Removes the fields that `is_unwanted` names. Text that follows one without an empty line stays.
+/// Removes the fields for which `is_unwanted` is true. Keeps body text that follows such a field without an empty line.
 pub(super) fn remove(header: &mut Vec<u8>, is_unwanted: impl Fn(RawField<'_>) -> bool) {
     let kept = fields(header).flat_map(|field| {
         if is_unwanted(field) {
@@ -83,7 +84,7 @@ pub(super) fn add_missing(header: &mut Vec<u8>, name: &str, value: &str) {
     }
 }
 
-/// Puts a blank before each line that is neither a field nor a fold. Other servers would end the header at such a line.
+/// Prepends a space to each line that is neither a field nor a fold. Other servers would end the header at such a line.
 pub(super) fn indent_stray_lines(header: &mut Vec<u8>) {
     let mut indented = Vec::with_capacity(header.len());
     for line in lines(header) {

@@ -1,7 +1,7 @@
-//! The header fields that a delivery puts before a message (RFC 5321 4.4, DESIGN M1).
+//! The trace fields that a delivery prepends to a message (RFC 5321 4.4, DESIGN M1).
 //!
-//! Invariants: lines end with CR LF and keep to 998 octets, to 78 wherever no single name is longer; nothing from
-//! outside can end a field or open a comment.
+//! Invariants: lines end with CR LF and have at most 998 octets, or 78 unless a single name is longer. Untrusted input cannot
+//! terminate a field or open a comment.
 
 use std::net::IpAddr;
 
@@ -10,27 +10,27 @@ use mail_model::{Address, Domain, ForwardPath, Host, InternalDate, ReversePath};
 use super::date::rfc5322_date;
 use crate::limits::TRACE_NAME_BYTES_MAX;
 
-/// Where lines are folded (RFC 5322 2.1.1 advises 78), with room for the mark that may follow a word.
+/// The line length for folding (RFC 5322 2.1.1 advises 78), including the punctuation that may follow a word.
 const FOLD_BYTES: usize = 78;
 
 /// One Received field (RFC 5321 4.4).
 #[derive(Clone, Copy, Debug)]
 pub struct Received<'a> {
-    /// What the client called itself.
+    /// The client's HELO name.
     pub hello: &'a str,
-    /// Where it connected from; `None` over a unix socket.
+    /// The client's address. `None` over a unix socket.
     pub peer: Option<IpAddr>,
-    /// The name that the DNS confirms for that address, if one is known.
+    /// The DNS-confirmed name of that address, if known.
     pub peer_name: Option<&'a Domain>,
     /// The name of this server.
     pub by: &'a str,
-    /// How the message came, as RFC 3848 names it: `ESMTPS`, `LMTP`.
+    /// The protocol name from RFC 3848, such as `ESMTPS` or `LMTP`.
     pub protocol: &'a str,
-    /// Under which the delivery log knows the message.
+    /// The id of the message in the delivery log.
     pub id: &'a str,
-    /// The recipient, if there is only one: none of several may learn of the others.
+    /// The recipient, if there is only one. Multiple recipients must not learn of each other.
     pub only_recipient: Option<&'a ForwardPath>,
-    /// When the message was whole.
+    /// When the message was completely received.
     pub date: InternalDate,
 }
 
@@ -41,7 +41,7 @@ impl Received<'_> {
         protocol.starts_with("UTF8")
     }
 
-    /// The protocol that the `fields` of a delivery name.
+    /// Extracts the protocol name from the trace `fields` of a delivery.
     #[must_use]
     pub fn protocol_in(fields: &[u8]) -> Option<&str> {
         let (_, field) = std::str::from_utf8(fields).ok()?.split_once("\nReceived:")?;
@@ -64,7 +64,7 @@ impl Received<'_> {
         self.end(words)
     }
 
-    /// The same without name and address of the client, for people who write to other sites: these would show where they are.
+    /// The field without the client's name and address. Used for outbound mail, where these would reveal the user's location.
     #[must_use]
     pub fn field_without_client(&self) -> String {
         self.end(Folder::new("Received:"))
@@ -84,14 +84,14 @@ impl Received<'_> {
     }
 }
 
-/// Whether the client had logged in, according to the fields that a delivery has put before a message (RFC 3848).
+/// Whether the client was authenticated, according to the trace fields of a delivery (RFC 3848).
 #[must_use]
 pub fn was_authenticated(trace: &[u8]) -> bool {
     let trace = String::from_utf8_lossy(trace);
     let Some((_, received)) = trace.split_once("\r\nReceived:") else {
         return false;
     };
-    // The client chooses the word after "from", and the recipient further on.
+    // The client controls the word after "from", and the recipient later in the field.
     let mut words = received
         .split_ascii_whitespace()
         .skip(2)
@@ -99,19 +99,19 @@ pub fn was_authenticated(trace: &[u8]) -> bool {
     words.nth(3).is_some_and(|protocol| protocol.ends_with('A'))
 }
 
-/// The Return-Path field: the one place where the sender of the envelope is kept.
+/// The Return-Path field, the only place where the envelope sender is stored.
 #[must_use]
 pub fn return_path_field(reverse_path: &ReversePath) -> String {
     format!("Return-Path: {reverse_path}\r\n")
 }
 
-/// The Delivered-To field, by which a loop through aliases is seen.
+/// The Delivered-To field, which is used to detect alias loops.
 #[must_use]
 pub fn delivered_to_field(address: &Address) -> String {
     format!("Delivered-To: {}\r\n", address.quoted())
 }
 
-/// A name from outside, with everything replaced that is neither in a domain name nor in an address literal.
+/// Sanitizes an untrusted name by replacing every character that is invalid in both domain names and address literals.
 fn safe(name: &str) -> String {
     let is_safe = |c: &char| c.is_ascii_alphanumeric() || "-_.:[]".contains(*c);
     name.chars()
@@ -120,7 +120,7 @@ fn safe(name: &str) -> String {
         .collect()
 }
 
-/// Puts words one after the other, and folds where a line would get too long.
+/// Joins words, folding where a line would become too long.
 struct Folder {
     text: String,
     line_bytes: usize,
@@ -146,7 +146,7 @@ impl Folder {
         self.line_bytes += word.len();
     }
 
-    /// Appends what must stand directly behind the last word.
+    /// Appends `mark` directly after the last word, without folding.
     fn stick(&mut self, mark: char) {
         self.text.push(mark);
         self.line_bytes += mark.len_utf8();

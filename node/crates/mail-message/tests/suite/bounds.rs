@@ -1,8 +1,8 @@
-//! No message, however large or hostile, takes more memory or a larger row than the limits say.
+//! No message, however large or malicious, exceeds the limits on memory and row size.
 
 use mail_message::{PartKind, Structure, StructureReader, StructureRow, append_body_structure, limits};
 
-/// Feeds `message`, watches what the reader holds, and gives the structure, which must be legal and fit its row.
+/// Feeds `message` while checking the reader's memory. Returns the structure, which must be valid and fit in its row.
 fn bounded<'a>(chunks: impl Iterator<Item = &'a [u8]>) -> Structure {
     let mut reader = StructureReader::new();
     let mut most = 0;

@@ -1,4 +1,4 @@
-//! ENVELOPE, BODY and BODYSTRUCTURE against what RFC 3501 shows.
+//! ENVELOPE, BODY and BODYSTRUCTURE, compared with the examples of RFC 3501.
 
 use crate::support::check;
 use mail_message::{append_body, append_body_structure, append_envelope};

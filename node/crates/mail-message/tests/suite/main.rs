@@ -1,4 +1,4 @@
-//! What is read of messages: well-formed, odd, hostile and real ones.
+//! Parsing tests with well-formed, unusual, malicious and real messages.
 
 mod bounds;
 mod imap_forms;

@@ -1,4 +1,4 @@
-//! Odd and damaged messages and what becomes of them.
+//! Parsing of unusual and malformed messages.
 
 use crate::support::{check, outline, section};
 use mail_message::{SectionText, Structure};
@@ -95,7 +95,7 @@ fn every_message_has_a_structure() {
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nx\r\n--b--\r\n--b--\r\n",
             "multipart/mixed(multipart/mixed(text/plain))",
         ),
-        // One boundary is the start of the other.
+        // One boundary is a prefix of the other.
         (
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: multipart/mixed; boundary=bb\r\n\r\n--bb\r\n\r\nx\r\n--bb--\r\n--b\r\n\r\n--b--\r\n",
             "multipart/mixed(multipart/mixed(text/plain) text/plain)",

@@ -1,4 +1,4 @@
-//! Any bytes have one structure, however they are cut, and everything said of it holds.
+//! Any input has the same structure however it is chunked, and that structure satisfies all invariants.
 
 use crate::support::{check, read};
 use mail_message::{
@@ -7,7 +7,7 @@ use mail_message::{
 };
 use proptest::prelude::*;
 
-/// What messages are made of, and what breaks them.
+/// Fragments of valid and malformed messages.
 fn fragment() -> impl Strategy<Value = Vec<u8>> {
     let known = prop::sample::select(vec![
         "\r\n",

@@ -1,5 +1,4 @@
-//! Messages of other programs, where a collection of them stands beside the workspace; and mail-parser as a second
-//! opinion on the types of parts.
+//! Parses messages from other software, if a corpus exists next to the workspace, and compares the part types with mail-parser.
 
 use std::path::{Path, PathBuf};
 
@@ -54,7 +53,7 @@ fn own_types(structure: &Structure) -> Vec<String> {
 }
 
 fn agrees(bytes: &[u8], structure: &Structure) -> bool {
-    // It panics on some damaged messages: then it has no opinion.
+    // mail-parser panics on some malformed messages. There is nothing to compare for those.
     let parsed = std::panic::catch_unwind(|| MessageParser::default().parse(bytes));
     let Ok(Some(message)) = parsed else {
         return false;
@@ -78,7 +77,7 @@ fn real_messages_are_read_like_any_others() {
         search_everything(&structure, &bytes);
         agreed += usize::from(agrees(&bytes, &structure));
     }
-    // Where they differ, the message is damaged, or mail-parser looks into what is encoded.
+    // Where they differ, the message is malformed, or mail-parser descends into encoded parts.
     assert!(agreed * 100 >= paths.len() * 95, "{agreed} of {} agree", paths.len());
 }
 

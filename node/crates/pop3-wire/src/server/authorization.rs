@@ -1,4 +1,4 @@
-//! CAPA, and what a client may do before it has logged in (RFC 1939 4, RFC 2595 4, RFC 5034).
+//! CAPA, and the commands of the AUTHORIZATION state (RFC 1939 4, RFC 2595 4, RFC 5034).
 
 use line_wire::{Response, SaslStep, WrongAnswer};
 use mail_model::{PlainCredentials, Secret};
@@ -35,7 +35,7 @@ impl Server {
         if self.refuses_log_in() {
             return;
         }
-        // Known or not: the answer tells nothing about which accounts exist.
+        // The reply is the same for any name, so it does not reveal which accounts exist.
         self.state = State::Authorization(Some(name));
         self.say(status::SEND_PASSWORD);
     }
@@ -79,7 +79,7 @@ impl Server {
         question.map(drop).ok_or(WrongAnswer)
     }
 
-    /// Answers, when no password is taken now.
+    /// Replies with an error and returns true if login is not allowed now.
     fn refuses_log_in(&mut self) -> bool {
         let refusal = match (&self.state, self.config.tls) {
             (State::Transaction(_), _) => status::LOGGED_IN,

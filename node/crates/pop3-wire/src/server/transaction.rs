@@ -1,4 +1,4 @@
-//! What a client may do with its maildrop (RFC 1939 5 to 7).
+//! The commands of the TRANSACTION state (RFC 1939 5 to 7).
 
 use std::fmt::Write;
 
@@ -19,7 +19,7 @@ pub(super) struct Listing {
     next: usize,
 }
 
-/// What stands beside the number.
+/// The value listed next to each message number.
 #[derive(Clone, Copy, Debug)]
 enum Column {
     Octets,
@@ -55,7 +55,7 @@ impl Server {
         }
     }
 
-    /// A command about the message at `index`, which is there.
+    /// Handles a command for the existing message at `index`.
     fn take_message_command(&mut self, command: &Command, number: u64, index: usize) {
         let State::Transaction(maildrop) = &mut self.state else {
             return;
@@ -83,7 +83,7 @@ impl Server {
         self.lines.begin_body(Body::List(Listing { column, next: 0 }));
     }
 
-    /// Goes on with the list, if there is one. Returns whether anything was done.
+    /// Continues the listing, if there is one. Returns whether it made progress.
     pub(super) fn step_list(&mut self) -> bool {
         let (Mode::Body(Body::List(listing)), State::Transaction(maildrop)) = (&mut self.lines.mode, &self.state)
         else {

@@ -1,8 +1,8 @@
-//! A small language for connections, and a session with one maildrop behind it.
+//! A transcript language for connections, and a test session with one maildrop.
 //!
-//! A transcript has lines `C: text` (sent with CR LF), `C- text` (sent without) and `S: text`. Client lines in a row
-//! go out as one piece. `\r`, `\n` and `\0` in client lines are those bytes; a server line that ends with `...` needs to
-//! match up to there. The greeting is not part of it.
+//! A transcript has lines `C: text` (sent with CR LF), `C- text` (sent without) and `S: text`. Consecutive client lines are sent
+//! as one piece. `\r`, `\n` and `\0` in client lines are those bytes. A server line that ends with `...` is a prefix match. The
+//! greeting is omitted.
 
 use std::time::Instant;
 
@@ -35,7 +35,7 @@ pub(crate) struct Session {
     pub(crate) commit: Commit,
     /// Bytes of a message that are handed over at a time.
     pub(crate) step: usize,
-    /// Whether messages break off after their first piece.
+    /// Whether messages are cut short after their first piece.
     pub(crate) breaks_off: bool,
     pub(crate) committed: Option<Vec<usize>>,
     pub(crate) closed: Option<CloseReason>,
@@ -72,7 +72,7 @@ impl Session {
         session
     }
 
-    /// Sends bytes and answers what they lead to; returns what the server said.
+    /// Sends bytes, answers the resulting questions, and returns the server's output.
     pub(crate) fn send(&mut self, mut bytes: &[u8]) -> Vec<u8> {
         let mut said = Vec::new();
         loop {
@@ -82,7 +82,7 @@ impl Session {
                 while let Some(event) = self.server.next_event() {
                     self.answer(event, &mut said);
                     if self.server.tls_started(self.now).is_ok() {
-                        // Whatever was behind STLS in clear text never reaches the machine.
+                        // Clear text after STLS never reaches the state machine.
                         said.extend_from_slice(&self.server.take_output());
                         return said;
                     }

@@ -1,10 +1,10 @@
-//! What holds for any bytes, cut in any way.
+//! Properties for arbitrary input and arbitrary chunking.
 
 use crate::harness::{Session, config};
 use pop3_wire::{AuthPolicy, Config, CrlfSize, Tls};
 use proptest::prelude::*;
 
-/// Pieces that lead deep into the machine, and any bytes between.
+/// Fragments that reach deep states of the machine, mixed with arbitrary bytes.
 fn any_input() -> impl Strategy<Value = Vec<u8>> {
     let words = prop::sample::select(vec![
         &b"USER ann\r\n"[..],
@@ -73,7 +73,7 @@ fn size_of(message: &[u8]) -> u64 {
     size.finish()
 }
 
-/// The plain meaning of DESIGN M10, over the whole message at once.
+/// A simple reference implementation of DESIGN M10, over the whole message.
 fn crlf_form(message: &[u8]) -> Vec<u8> {
     let text: String = message.iter().copied().map(char::from).collect();
     let unix = text.replace("\r\n", "\n").replace('\r', "\n");
@@ -84,7 +84,7 @@ fn crlf_form(message: &[u8]) -> Vec<u8> {
     form.chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect()
 }
 
-/// What a client makes of a multi-line reply (RFC 1939 3).
+/// Decodes a multi-line reply as a client does (RFC 1939 3).
 fn unstuff(reply: &[u8]) -> Option<Vec<u8>> {
     let mut message = Vec::new();
     let mut rest = reply;

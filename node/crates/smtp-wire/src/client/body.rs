@@ -1,9 +1,9 @@
-//! Makes a message fit for the wire while it streams (RFC 5321 4.5.2).
+//! Encodes a streamed message for the wire (RFC 5321 4.5.2).
 //!
-//! Invariants, however the input is cut
-//! - CR and LF leave only as a pair, and the message ends with one.
-//! - For DATA, a dot after any line end is doubled. So no server can find an end of the data in it.
-//! - The UTF-8 header of a message that came with SMTPUTF8 leaves only for a server that has it.
+//! Invariants, for any chunking of the input
+//! - CR and LF are sent only as a pair, and the message ends with one.
+//! - For DATA, a dot after any line ending is doubled, so no server can find an end-of-data sequence in the message.
+//! - The UTF-8 header of a message received with SMTPUTF8 is sent only to a server that supports SMTPUTF8.
 
 use bytes::{BufMut, BytesMut};
 use memchr::memmem;
@@ -12,15 +12,15 @@ use super::Lack;
 use super::extensions::Extensions;
 use crate::line_ends::LineEnds;
 
-/// One message.
+/// The encoder of one message.
 #[derive(Debug)]
 pub(super) struct Body {
-    /// What is ready to leave.
+    /// Encoded bytes that are ready to send.
     pub(super) ready: BytesMut,
     line_ends: LineEnds,
     stuffs_dots: bool,
     is_at_line_start: bool,
-    /// Whether a byte above 127 in the header ends the message.
+    /// Whether a byte above 127 in the header aborts the message.
     needs_ascii_header: bool,
 }
 

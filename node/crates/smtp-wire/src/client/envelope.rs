@@ -9,14 +9,14 @@ use mail_model::{Mailbox, MessageDsn, Notify, RecipientDsn, Returned, ReversePat
 use super::Lack;
 use super::extensions::Extensions;
 
-/// What a transaction is about.
+/// The envelope of an outbound transaction.
 #[derive(Clone, Debug)]
 pub struct Envelope<'a> {
-    /// Who gets the notices.
+    /// The envelope sender, who receives DSNs.
     pub sender: &'a ReversePath,
-    /// What the sender asked of them.
+    /// The sender's DSN parameters.
     pub dsn: &'a MessageDsn,
-    /// Whom the message is for.
+    /// The recipients, with their DSN parameters.
     pub recipients: Vec<&'a (Mailbox, RecipientDsn)>,
     /// Whether the message came with SMTPUTF8.
     pub is_utf8: bool,
@@ -37,7 +37,7 @@ impl Envelope<'_> {
         if offered.size {
             line += &format!(" SIZE={}", self.bytes);
         }
-        // Nobody has read the message yet. ASCII is 8-bit text, too.
+        // The message has not been read yet. ASCII is also valid as 8BITMIME.
         if offered.eight_bit {
             line += " BODY=8BITMIME";
         }

@@ -1,4 +1,4 @@
-//! From the greeting to a connection that takes mail: EHLO or HELO, STARTTLS (RFC 3207), AUTH (RFC 4954).
+//! Connection setup, from the greeting until mail can be sent: EHLO or HELO, STARTTLS (RFC 3207), AUTH (RFC 4954).
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -8,7 +8,7 @@ use super::extensions::Extensions;
 use super::{Client, Due, Failure, Login, Phase, Reply, Tls};
 use crate::limits::AUTH_SENT_BYTES_MAX;
 
-/// What a reply answers.
+/// The command that a reply belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Command {
     Connect,
@@ -23,17 +23,17 @@ pub(super) enum Command {
     AuthToken,
     /// The line that has the token.
     Token,
-    /// The empty line that a server wants after it has said why it refuses a token.
+    /// The empty line that a server expects after it has explained why it rejects a token.
     TokenRefused,
 }
 
 impl Client {
-    /// TLS has been negotiated: the client begins anew.
+    /// Call when the TLS handshake is complete. The client starts over with EHLO.
     ///
     /// # Panics
     /// Unless the step is [`StartTls`](super::Step::StartTls).
     pub fn tls_started(&mut self) {
-        assert!(matches!(self.phase, Phase::Handshake), "nobody has asked for TLS");
+        assert!(matches!(self.phase, Phase::Handshake), "no TLS handshake is pending");
         (self.phase, self.config.tls) = (Phase::Opening, Tls::Active);
         self.extensions = Extensions::default();
         self.greet("EHLO", Command::Ehlo);
@@ -92,7 +92,7 @@ impl Client {
         }
     }
 
-    /// Goes on once the connection has all the TLS that it will get. `refusal` is the server's no to STARTTLS.
+    /// Continues once TLS is established or ruled out. `refusal` is the server's negative reply to STARTTLS.
     fn log_in(&mut self, refusal: Option<Reply>) {
         match (self.config.tls, &self.config.login) {
             (Tls::Required, _) | (Tls::Never | Tls::IfOffered, Some(_)) => {

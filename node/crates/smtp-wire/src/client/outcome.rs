@@ -1,28 +1,28 @@
-//! What becomes of a recipient, and why a connection ends.
+//! Per-recipient outcomes, and the reasons why a connection ends.
 
 use super::Reply;
 
-/// What one transaction did for one recipient.
+/// The result of one transaction for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The server has the message, and said this.
+    /// The server accepted the message with this reply.
     Taken(Reply),
-    /// The server said no, for now (4xx) or for good (5xx).
+    /// The server rejected it, temporarily (4xx) or permanently (5xx).
     Refused(Reply),
-    /// The transaction had too many recipients. It settled at least one, and another transaction can take this one.
+    /// The transaction had too many recipients. It settled at least one, and this one can be retried in another transaction.
     Left,
-    /// The server cannot take such a message.
+    /// The server cannot handle this message.
     Unfit(Lack),
     /// The connection ended first.
     CutOff {
         /// Why it ended.
         failure: Failure,
-        /// Whether the whole message had left. The server may have it then.
+        /// Whether the whole message had been sent. If so, the server may have accepted it.
         is_in_doubt: bool,
     },
 }
 
-/// What a message needs and a server lacks.
+/// A requirement of the message that the server does not meet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Lack {
     /// SIZE names a limit, in bytes, and the message is larger (RFC 1870 6).
@@ -36,40 +36,40 @@ pub enum Lack {
     Utf8Header,
 }
 
-/// Why a connection is of no further use.
+/// Why a connection can no longer be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
-    /// The server does not serve us: a no to the connection or to EHLO, or 421 at any time.
+    /// The server refuses service: a negative greeting or reply to EHLO, or 421 at any time.
     #[error("{0}")]
     Refused(Reply),
-    /// TLS is needed, and not offered.
+    /// TLS is required, but not offered.
     #[error("the server does not offer STARTTLS")]
     NoTls,
-    /// TLS is needed, and the server said no.
+    /// TLS is required, but the server rejected STARTTLS.
     #[error("the server refuses STARTTLS: {0}")]
     TlsRefused(Reply),
-    /// A log-in is needed, and not offered.
+    /// Login is required, but not offered.
     #[error("the server offers neither AUTH PLAIN nor AUTH LOGIN")]
     NoMechanism,
-    /// A log-in with a token is needed, and not offered.
+    /// Login with a token is required, but not offered.
     #[error("the server does not offer AUTH XOAUTH2")]
     NoTokenMechanism,
-    /// The server said no to the log-in.
+    /// The server rejected the login.
     #[error("the server refuses the log-in: {0}")]
     LogIn(Reply),
-    /// A line that is no part of a reply; this is how it begins.
+    /// A line that is not a valid reply line. Holds the start of the line.
     #[error("the server does not speak SMTP: {0}")]
     Garbled(String),
     /// A reply over [`REPLY_READ_BYTES_MAX`](crate::limits::REPLY_READ_BYTES_MAX).
     #[error("a reply of the server does not end")]
     EndlessReply,
-    /// A reply to no command, or one that its command cannot have.
+    /// An unsolicited reply, or one that is invalid for its command.
     #[error("the server replies out of turn: {0}")]
     OutOfTurn(Reply),
     /// The server has neither answered nor closed the connection.
     #[error("the server does not answer in time")]
     TimedOut,
-    /// The connection broke or was given up, for this reason.
+    /// The connection broke or was abandoned, for this reason.
     #[error("{0}")]
     Lost(String),
 }

@@ -1,6 +1,6 @@
 //! Reads the replies of another server (RFC 5321 4.2), with their enhanced codes (RFC 3463).
 //!
-//! Invariant: a reply holds printable ASCII only, and is bounded. It can go into a log, a notice or a terminal as it is.
+//! Invariant: a reply is bounded and contains only printable ASCII. It is safe to write to a log, a DSN or a terminal.
 
 use std::fmt;
 
@@ -64,18 +64,18 @@ fn split_status(line: &str) -> Option<(StatusCode, &str)> {
     Some((StatusCode(class.parse().ok()?, number(subject)?, number(detail)?), rest))
 }
 
-/// Gathers one reply at a time.
+/// Assembles one reply at a time.
 #[derive(Debug, Default)]
 pub(super) struct ReplyReader {
-    /// The line that has begun.
+    /// The current, incomplete line.
     line: Vec<u8>,
-    /// The lines before it.
+    /// The earlier lines of the current reply.
     begun: Option<Reply>,
     bytes: usize,
 }
 
 impl ReplyReader {
-    /// Takes bytes up to the next line end from `input`. Returns the reply that they complete.
+    /// Consumes `input` through the next line ending. Returns the reply if that completes one.
     pub(super) fn read(&mut self, input: &mut &[u8]) -> Result<Option<Reply>, Failure> {
         let (piece, rest) = input.split_at(memchr(b'\n', input).map_or(input.len(), |end| end + 1));
         *input = rest;
@@ -94,7 +94,7 @@ impl ReplyReader {
         let text = match self.begun.take() {
             None => text.to_owned(),
             Some(begun) if begun.code == code => begun.text + "\n" + text,
-            // Nobody can tell whether that is a yes or a no.
+            // The lines have different codes, so the reply is ambiguous.
             Some(_) => return Err(garbled()),
         };
         if is_last {

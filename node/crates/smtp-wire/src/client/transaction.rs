@@ -1,6 +1,6 @@
 //! One message on an open connection: MAIL, RCPT, and DATA or BDAT (RFC 3030), pipelined if the server can (RFC 2920).
 //!
-//! Invariant: only [`Client::end_content`] writes what completes a message, and only the reply to that takes a recipient.
+//! Invariant: only [`Client::end_content`] writes the end of a message, and only the reply to that marks a recipient as accepted.
 
 use std::collections::VecDeque;
 
@@ -11,12 +11,12 @@ use super::envelope::{self, Envelope};
 use super::{Client, Due, Failure, Outcome, Phase, Reply};
 use crate::limits::{CHUNKS_UNANSWERED_MAX, RECIPIENTS_SENT_MAX, SENT_AT_ONCE_BYTES};
 
-/// What a reply answers.
+/// The command that a reply belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Command {
     Reset,
     Mail,
-    /// With the recipient's place in the envelope.
+    /// With the recipient's index in the envelope.
     Rcpt(usize),
     Data,
     Chunk,
@@ -25,7 +25,7 @@ pub(super) enum Command {
 
 #[derive(Debug)]
 pub(super) struct Transaction {
-    /// Lines that are not said yet.
+    /// Commands that are not written yet.
     lines: VecDeque<(String, Command)>,
     /// For each recipient. `None` while it may still get the message.
     outcomes: Vec<Option<Outcome>>,
@@ -42,7 +42,7 @@ impl Transaction {
         self.outcomes.iter().all(Option::is_some)
     }
 
-    /// Gives all recipients that are still open the same outcome.
+    /// Sets `outcome` for all recipients that have none yet.
     fn settle(&mut self, outcome: &Outcome) {
         for open in self.outcomes.iter_mut().filter(|outcome| outcome.is_none()) {
             *open = Some(outcome.clone());
@@ -50,7 +50,7 @@ impl Transaction {
     }
 
     pub(super) fn cut_off(mut self, failure: &Failure) -> Vec<Outcome> {
-        // A server that refuses has not taken the message.
+        // A server that refuses has not accepted the message.
         let is_in_doubt = self.is_complete && !matches!(failure, Failure::Refused(_));
         let failure = failure.clone();
         self.settle(&Outcome::CutOff { failure, is_in_doubt });
@@ -58,8 +58,8 @@ impl Transaction {
     }
 
     fn answer_rcpt(&mut self, at: usize, reply: Reply) {
-        // RFC 5321 4.5.3.1.10: old servers say 552 for 452. Without an enhanced code, a full mailbox looks the same. A further
-        // transaction tells them apart.
+        // RFC 5321 4.5.3.1.10: old servers send 552 instead of 452. Without an enhanced code, a full mailbox looks the same.
+        // Retrying in another transaction distinguishes the two.
         let status = reply.status();
         let is_too_many = matches!(reply.code(), 452 | 552) && matches!((status.1, status.2), (0, 0) | (5, 3));
         let outcome = match is_too_many && self.has_accepted {
@@ -116,14 +116,14 @@ impl Client {
         let transaction = self.streaming();
         if let Err(lack) = transaction.body.push(bytes) {
             transaction.settle(&Outcome::Unfit(lack));
-            // Nothing else takes back a message that has begun.
+            // Closing the connection is the only way to abort a message in progress.
             self.fail(Failure::Lost(lack.to_string()));
         } else if transaction.body.ready.len() >= SENT_AT_ONCE_BYTES {
             self.write_body(Command::Chunk);
         }
     }
 
-    /// The message has no more bytes. The next output completes it.
+    /// Ends the message. The next output completes it.
     ///
     /// # Panics
     /// Unless the step is [`Content`](super::Step::Content).
@@ -144,7 +144,7 @@ impl Client {
     fn streaming(&mut self) -> &mut Transaction {
         match &mut self.phase {
             Phase::Sending(transaction) if transaction.is_streaming && !transaction.is_complete => transaction,
-            _ => panic!("nobody has asked for content"),
+            _ => panic!("the client is not waiting for content"),
         }
     }
 
@@ -173,7 +173,7 @@ impl Client {
             (Command::Mail, 200..300) => self.needs_reset = true,
             (Command::Rcpt(_), 200..300) => transaction.has_accepted = true,
             (Command::Rcpt(at), 400..) => transaction.answer_rcpt(at, reply),
-            // RFC 2920 3.1: a server may accept a pipelined DATA that has no recipient. It gets the dot alone.
+            // RFC 2920 3.1: a server may accept a pipelined DATA without any recipient. Send only the final dot.
             (Command::Data, 354) if transaction.is_settled() => self.say(".", Due::Transaction(Command::End)),
             (Command::Data, 354) => transaction.is_streaming = true,
             (Command::Chunk, 200..300) => {}
@@ -193,14 +193,14 @@ impl Client {
         self.go_on(transaction);
     }
 
-    /// Ends the transaction, or says what can be said now.
+    /// Ends the transaction, or writes the commands that can be sent now.
     fn go_on(&mut self, mut transaction: Box<Transaction>) {
         if self.due.is_empty() {
             if transaction.is_settled() {
                 self.done = Some(transaction.outcomes.into_iter().flatten().collect());
                 return;
             }
-            // BDAT needs no permission.
+            // BDAT does not wait for a 354 reply.
             transaction.is_streaming |= transaction.lines.is_empty();
             let together = if self.extensions.pipelining { usize::MAX } else { 1 };
             for (line, command) in transaction.lines.drain(..together.min(transaction.lines.len())) {

@@ -1,4 +1,4 @@
-//! BDAT (RFC 3030 2): a number of octets, which follow whatever the reply, and perhaps LAST.
+//! BDAT (RFC 3030 2): a chunk size and an optional LAST. The chunk follows regardless of the reply.
 
 use super::{BadCommand, Command, number};
 

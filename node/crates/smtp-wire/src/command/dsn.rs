@@ -1,13 +1,13 @@
-//! The parameters by which a client asks for notices (RFC 3461 4).
+//! Parses the DSN parameters of MAIL and RCPT (RFC 3461 4).
 //!
-//! Invariant: every text that comes out is printable ASCII.
+//! Invariant: every returned string is printable ASCII.
 
 use mail_model::{Notify, Returned};
 
 use super::BadCommand;
 use crate::limits::{ENVELOPE_ID_BYTES_MAX, ORIGINAL_RECIPIENT_BYTES_MAX};
 
-/// Fills a parameter, which may come once.
+/// Sets a parameter, which may appear only once.
 pub(super) fn set<T>(parameter: &mut Option<T>, value: Option<T>) -> Result<(), BadCommand> {
     if parameter.is_some() || value.is_none() {
         return Err(BadCommand::ParameterValue);
@@ -47,7 +47,8 @@ pub(super) fn notify(value: &[u8]) -> Option<Notify> {
     Some(notify)
 }
 
-/// `ORCPT`. An address with UTF-8 gets the form that every server takes (RFC 6533 3), whatever type the client gave it.
+/// `ORCPT`. A UTF-8 address is converted to the ASCII form that every server accepts (RFC 6533 3), regardless of its declared
+/// type.
 pub(super) fn original(value: &[u8]) -> Option<String> {
     let text = decoded(value).filter(|_| value.len() <= ORIGINAL_RECIPIENT_BYTES_MAX)?;
     let (kind, address) = text.split_once(';')?;
@@ -66,7 +67,7 @@ pub(super) fn original(value: &[u8]) -> Option<String> {
     (text.len() <= ORIGINAL_RECIPIENT_BYTES_MAX).then_some(text)
 }
 
-/// What xtext stands for, if that is a text without control characters.
+/// Decodes xtext. Returns `None` unless the result is text without control characters.
 fn decoded(xtext: &[u8]) -> Option<String> {
     let mut bytes = xtext.iter().copied();
     let mut text = Vec::new();

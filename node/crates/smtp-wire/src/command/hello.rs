@@ -3,7 +3,7 @@
 use super::{BadCommand, Command};
 use crate::limits::HELLO_BYTES_MAX;
 
-/// Which of the three a client said.
+/// The greeting command that the client used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HelloVerb {
     /// SMTP without extensions.
@@ -14,14 +14,14 @@ pub enum HelloVerb {
     Lhlo,
 }
 
-/// What a client calls itself.
+/// The client's greeting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hello {
-    /// How it said so.
+    /// The command that it used.
     pub verb: HelloVerb,
-    /// Printable ASCII without spaces, 1 to [`HELLO_BYTES_MAX`] octets, with `?` for any other. Not checked further: clients behind
-    /// address translation cannot know their name, and mail programs send what they like, the name of the computer with an umlaut
-    /// or a space included (RFC 5321 4.1.4 forbids refusing it).
+    /// The client's name: 1 to [`HELLO_BYTES_MAX`] octets of printable ASCII without spaces. Any other octet is replaced by `?`.
+    /// There is no further validation, and RFC 5321 4.1.4 forbids rejecting the name. Clients behind NAT cannot know their name,
+    /// and mail clients send arbitrary text, such as a computer name with an umlaut or a space.
     pub name: String,
 }
 

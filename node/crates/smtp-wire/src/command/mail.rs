@@ -5,7 +5,7 @@ use mail_model::{MessageDsn, ReversePath};
 use super::{BadCommand, Command, after_prefix, dsn, number, parameters};
 use crate::path::{Path, read_path};
 
-/// What a client says its message is made of (RFC 6152 3). Both are kept as they come.
+/// The body type that a client declares (RFC 6152 3). Both types are stored unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BodyType {
     /// Nothing over 127.
@@ -15,14 +15,14 @@ pub enum BodyType {
     EightBitMime,
 }
 
-/// The beginning of a transaction.
+/// The arguments of MAIL, which begins a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MailRequest {
-    /// Where notices go.
+    /// The envelope sender, who receives DSNs.
     pub reverse_path: ReversePath,
     /// The size that the client declares, in octets; an estimate (RFC 1870 6.1).
     pub declared_bytes: Option<u64>,
-    /// As declared.
+    /// The declared body type.
     pub body: BodyType,
     /// SMTPUTF8: addresses and header fields may have UTF-8.
     pub is_utf8: bool,
@@ -36,7 +36,7 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
     let needs_utf8 = !argument[..argument.len() - rest.len()].is_ascii();
     let reverse_path = match path {
         Path::Mailbox(mailbox) => ReversePath::Mailbox(mailbox),
-        // Nobody could tell whoever has only a name, as old devices do, of anything.
+        // Old devices send a name without a domain. No DSN could reach it, so treat it as the null sender.
         Path::Null | Path::Name | Path::Postmaster => ReversePath::Null,
     };
     let mut request = MailRequest {
@@ -52,7 +52,7 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
                 request.declared_bytes = Some(number(value).ok_or(BadCommand::ParameterValue)?);
             }
             (b"BODY", Some(value)) => request.body = body_type(value)?,
-            // Says on whose word the message was submitted elsewhere. Nothing here trusts it.
+            // Names who submitted the message at another server. It is not trusted, and is ignored.
             (b"AUTH", Some(value)) if !value.is_empty() => {}
             (b"SMTPUTF8", None) => request.is_utf8 = true,
             (b"RET", value) => dsn::set(&mut request.dsn.returned, value.and_then(dsn::returned))?,

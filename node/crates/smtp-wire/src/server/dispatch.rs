@@ -1,4 +1,4 @@
-//! What each command does in the state it meets (RFC 5321 4.1.4).
+//! Executes each command according to the connection state (RFC 5321 4.1.4).
 
 use mail_model::{ForwardPath, MessageDsn, RecipientDsn};
 
@@ -157,7 +157,7 @@ impl Server {
         self.say(&replies::recipient_ok());
     }
 
-    /// Gives an open transaction up, and says so.
+    /// Aborts any open transaction and notifies the session.
     pub(super) fn drop_transaction(&mut self) {
         if self.transaction.take().is_some() {
             self.lines.events.push_back(Event::Reset);

@@ -1,8 +1,8 @@
 //! The message of a transaction, by DATA (RFC 5321 4.1.1.4) or in BDAT chunks (RFC 3030).
 //!
-//! A message that fails is swallowed to its end, since only then the client and we agree again on what is a command.
-//! A failed chunk is answered at once, and those that are already under way behind it with the same reply
-//! (RFC 3030 2). After the end there is one reply per accepted recipient in LMTP, also for a failure (RFC 2033 4.2).
+//! A failed message is read and discarded to its end, because only then do client and server agree again on what is a command. A
+//! failed chunk is answered at once, and chunks already in flight after it get the same reply (RFC 3030 2). After the end of the
+//! message, LMTP sends one reply per accepted recipient, even for a failure (RFC 2033 4.2).
 
 use bytes::{Buf, Bytes};
 use line_wire::Mode;
@@ -58,7 +58,7 @@ impl Server {
         }
     }
 
-    /// Why the octets of a chunk go nowhere.
+    /// Returns the error reply if the chunk must be discarded.
     fn chunk_refusal(&mut self, bytes: u64) -> Option<Reply> {
         let Some(transaction) = &self.transaction else {
             return Some(replies::mail_first());
@@ -90,7 +90,7 @@ impl Server {
         self.lines.begin_body(Body::Chunk(chunk));
     }
 
-    /// Goes on with the message over the waiting input. Returns whether anything was done.
+    /// Processes buffered input as message data. Returns whether it made progress.
     pub(super) fn step_body(&mut self) -> bool {
         self.step_data() || self.step_chunk()
     }
@@ -150,7 +150,7 @@ impl Server {
         }
     }
 
-    /// Whether the open transaction has a message, be it a failed one.
+    /// Whether the open transaction has a message, even a failed one.
     fn is_message_known(&self) -> bool {
         self.transaction
             .as_ref()
@@ -184,7 +184,7 @@ impl Server {
         self.lines.events.push_back(Event::DataRefused(fault));
     }
 
-    /// The last byte is there: asks, or answers for what has failed.
+    /// Handles the end of the message: asks the session for the result, or replies with the failure.
     fn end_message(&mut self) {
         self.lines.end_body();
         let Some(transaction) = &mut self.transaction else {
@@ -209,7 +209,7 @@ impl Server {
         }
     }
 
-    /// Counts bytes that were thrown away.
+    /// Counts discarded bytes.
     pub(super) fn discard(&mut self, bytes: usize) {
         self.tally.discarded_bytes += bytes as u64;
         if self.tally.discarded_bytes > DISCARDED_BYTES_MAX {

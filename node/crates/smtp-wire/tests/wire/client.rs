@@ -1,7 +1,7 @@
 //! The client's side: transcripts in which the test plays the server, and any message sent to our own server.
 //!
-//! `S:` lines in a row arrive as one piece. `C:` lines in a row are all that the client says before it has to wait. `TLS` is a
-//! handshake, and `LOST` the end of the connection.
+//! Consecutive `S:` lines arrive as one piece. Consecutive `C:` lines are all that the client sends before it has to wait. `TLS`
+//! is a handshake, and `LOST` the end of the connection.
 
 use mail_model::{Domain, Host, Mailbox, MessageDsn, Notify, RecipientDsn, Returned, ReversePath, Secret, StatusCode};
 use proptest::prelude::*;
@@ -21,7 +21,7 @@ struct Caller {
     client: Client,
     sender: ReversePath,
     dsn: MessageDsn,
-    /// Those that are left.
+    /// The remaining recipients.
     recipients: Vec<(Mailbox, RecipientDsn)>,
     is_utf8: bool,
     pieces: Vec<Vec<u8>>,
@@ -55,7 +55,7 @@ fn to(recipients: &[&str]) -> Caller {
 }
 
 impl Caller {
-    /// What the client says until it has to wait.
+    /// The client's output until it has to wait.
     fn speak(&mut self) -> Vec<u8> {
         let mut said = Vec::new();
         loop {
@@ -267,7 +267,7 @@ fn the_client_logs_in_with_a_token_by_xoauth2_only() {
     let refused = short().play(&format!("{said}\nS: 334 e30=\nC:\nS: 535 5.7.8 expired"));
     assert_eq!(refused.failed(), "the server refuses the log-in: 535 5.7.8 expired");
 
-    // The command has no room for a long token.
+    // A long token does not fit in the command.
     let long = offered(Tls::Active, &format!("ab{}c", "xxx".repeat(600)), "AUTH XOAUTH2");
     let response = format!("dXNlcj1zaXRlAWF1dGg9QmVhcmVyIGFi{}YwEB", "eHh4".repeat(600));
     let exchange = format!("C: AUTH XOAUTH2\nS: 334\nC: {response}\nS: 235 ok");
@@ -442,7 +442,7 @@ fn replies_are_bounded_and_printable() {
     );
 }
 
-/// Sends to our own server, whose offers of `hidden` do not arrive. Returns the server, and all that the client said.
+/// Sends to our own server, with the `hidden` extensions removed from its reply. Returns the server and the client's output.
 fn to_our_server(caller: &mut Caller, hidden: &[&str]) -> (Session, Vec<u8>) {
     let mut config = harness::config(Profile::Smtp);
     config.message_bytes_max = 1 << 20;

@@ -36,7 +36,7 @@ fn no_false_end_of_data_lets_a_second_message_through() {
         let replies: Vec<&str> = said.lines().collect();
         assert_eq!(replies.len(), 2, "{false_end:?}: {said}");
         assert_eq!(replies[1], "250 2.0.0 ok");
-        // A CR or LF alone is mended, and all of it is one message.
+        // A bare CR or LF is repaired, and everything stays one message.
         let is_taken = !false_end.contains('\0');
         assert!(
             replies[0].starts_with(if is_taken { "250 " } else { "550 5.6.0 " }),

@@ -1,8 +1,8 @@
-//! A small language for connections, and a session that answers as a cluster with few accounts would.
+//! A transcript language for connections, and a test session that acts like a cluster with a few accounts.
 //!
-//! A transcript has lines `C: text` (sent with CR LF), `C- text` (sent without) and `S: text`. Client lines in a row
-//! go out as one piece. `\r`, `\n` and `\0` in client lines are those bytes; a server line that ends with `...` needs to
-//! match up to there. The greeting is not part of it.
+//! A transcript has lines `C: text` (sent with CR LF), `C- text` (sent without) and `S: text`. Consecutive client lines are sent
+//! as one piece. `\r`, `\n` and `\0` in client lines are those bytes. A server line that ends with `...` is a prefix match. The
+//! greeting is omitted.
 
 use std::time::Instant;
 
@@ -23,7 +23,7 @@ pub(crate) fn config(profile: Profile) -> Config {
     }
 }
 
-/// One message that came through.
+/// One delivered message.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Delivered {
     pub(crate) sender: String,
@@ -32,7 +32,7 @@ pub(crate) struct Delivered {
     pub(crate) facts: MessageFacts,
 }
 
-/// Drives one connection. `nobody@…` does not exist, `full@…` has no room, `late@…` cannot be stored now; the sender
+/// Drives one connection. `nobody@…` does not exist, `full@…` is over quota, `late@…` cannot be stored now; the sender
 /// `stranger@…` is refused; the password is `demo`.
 pub(crate) struct Session {
     pub(crate) server: Server,
@@ -77,7 +77,7 @@ impl Session {
         String::from_utf8(self.server.take_output().to_vec()).expect("replies are ASCII")
     }
 
-    /// Sends bytes and answers what they lead to; returns what the server said.
+    /// Sends bytes, answers the resulting questions, and returns the server's output.
     pub(crate) fn send(&mut self, mut bytes: &[u8]) -> String {
         let mut said = String::new();
         loop {
@@ -86,7 +86,7 @@ impl Session {
             while let Some(event) = self.server.next_event() {
                 self.answer(event);
                 if self.server.tls_started(self.now).is_ok() {
-                    // Whatever was behind STARTTLS in clear text never reaches the machine.
+                    // Clear text after STARTTLS never reaches the state machine.
                     said += &self.output();
                     return said;
                 }

@@ -1,4 +1,4 @@
-//! What holds for any bytes, cut in any way.
+//! Properties for arbitrary input and arbitrary chunking.
 
 use std::time::Instant;
 
@@ -23,7 +23,7 @@ fn any_config() -> impl Strategy<Value = Config> {
     })
 }
 
-/// Pieces that lead deep into the machine, and any bytes between.
+/// Fragments that reach deep states of the machine, mixed with arbitrary bytes.
 fn any_input() -> impl Strategy<Value = Vec<u8>> {
     let words = prop::sample::select(vec![
         &b"EHLO a\r\n"[..],
@@ -62,7 +62,7 @@ fn any_input() -> impl Strategy<Value = Vec<u8>> {
     prop::collection::vec(piece, 0..40).prop_map(|pieces| pieces.concat())
 }
 
-/// Runs the machine over `input` in pieces of `cuts` bytes in turn; chunks that follow each other are joined.
+/// Runs the machine over `input`, taking the piece sizes from `cuts`. Joins consecutive chunks.
 fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
     let now = Instant::now();
     let mut server = Server::new(config.clone(), now);
@@ -100,7 +100,7 @@ fn answer(server: &mut Server, event: &Event) {
 fn join(events: &mut Vec<Event>, event: Event) {
     match (events.last_mut(), event) {
         (Some(Event::Chunk(last)), Event::Chunk(next)) => *last = Bytes::from([&last[..], &next[..]].concat()),
-        // How much of a message was handed out before it failed depends on how it was cut, and nothing hangs on it.
+        // How much of a message was emitted before it failed depends on the chunking, and does not matter.
         (Some(Event::Chunk(_)), Event::DataRefused(fault)) => {
             events.pop();
             events.push(Event::DataRefused(fault));
@@ -135,7 +135,7 @@ proptest! {
             tls: Tls::Absent,
             auth: AuthPolicy::Hidden,
         };
-        // An empty line first: what follows is no header.
+        // An empty line first, so that the rest is not a header.
         let message: String = lines.iter().map(|line| format!("{line}\r\n")).collect();
         let message = format!("\r\n{message}");
         let stuffed: String = lines

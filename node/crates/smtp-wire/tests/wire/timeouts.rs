@@ -1,4 +1,4 @@
-//! Deadlines, with time as a parameter, and the end of a node.
+//! Deadlines, with time as a parameter, and node shutdown.
 
 use std::time::Duration;
 

@@ -77,7 +77,7 @@ fn a_client_matches_only_its_own_family() {
         ("ip4:0.0.0.0/0 a:six.test/0 -all", "2001:db8::2", "fail"),
         ("a:six.test//126 -all", "2001:db8::2", "pass"),
         ("exists:near.test -all", "2001:db8::2", "pass"),
-        // MX hosts without an address of that family are no void look-ups.
+        // MX hosts without an address of that family do not count as void lookups.
         ("mx:mx.test mx:mx.test mx:mx.test -all", "2001:db8::2", "fail"),
     ] {
         assert_eq!(result(terms, client), expected, "{terms} for {client}");

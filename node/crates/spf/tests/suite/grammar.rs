@@ -78,7 +78,7 @@ const RULES: &[(&str, &str, &str)] = &[
     ),
 ];
 
-/// The term stands behind the one that matches, where it is never evaluated (section 4.6).
+/// The term follows the matching one, so it is never evaluated (section 4.6).
 #[test]
 fn a_term_is_legal_exactly_if_the_grammar_has_it() {
     for (rule, legal, illegal) in RULES {

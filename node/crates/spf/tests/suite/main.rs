@@ -1,4 +1,4 @@
-//! SPF by the grammar and the rules of RFC 7208, and beside another implementation.
+//! Tests SPF against the grammar and rules of RFC 7208, and against another implementation.
 
 mod evaluation;
 mod grammar;

@@ -88,7 +88,7 @@ impl Generator {
     }
 }
 
-/// Whether a record of the zone has something that pyspf reads otherwise than the RFC.
+/// Whether a record in the zone has something that pyspf interprets differently from the RFC.
 fn is_known_departure(zone: &str) -> bool {
     zone.lines().take(2).any(|line| {
         let terms = Vec::from_iter(line.split(' ').skip(3));
@@ -100,8 +100,8 @@ fn is_known_departure(zone: &str) -> bool {
     })
 }
 
-/// It takes a macro that lacks its `}` for text, and ignores whatever it does not understand behind the letter. It also
-/// overlooks a stray `%` behind `%%`.
+/// pyspf treats a macro without its `}` as text, and ignores anything it does not understand after the letter. It also overlooks
+/// a stray `%` after `%%`.
 fn has_malformed_macro(term: &str) -> bool {
     let has_stray = term
         .split("%%%")
@@ -152,7 +152,7 @@ fn generated_records_get_the_same_result_as_from_pyspf() {
     }
     println!("{counts:?}");
     assert!(differences.is_empty(), "seed {SEED}:\n{}", differences.join("\n"));
-    // The cases are worth something only if each of the seven results is common.
+    // The cases are useful only if each of the seven results is common.
     assert!(
         counts.len() == 7 && counts.values().all(|count| *count > CASES / 100),
         "{counts:?}"

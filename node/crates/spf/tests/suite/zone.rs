@@ -1,4 +1,4 @@
-//! A zone in place of the DNS. The fuzz target uses it, too.
+//! An in-memory zone that replaces the DNS. The fuzz target also uses it.
 
 use std::net::IpAddr;
 use std::pin::pin;

@@ -4,7 +4,7 @@
 //! - `S: text` expects the next reply line; all that is sent has to be expected before the next `C`.
 //! - `S! closed` expects that the connection was closed after the lines before.
 //!
-//! The session is small, but it answers with what the commands say, through the writers that the real one uses.
+//! The test session is minimal, but it builds its responses from the parsed commands, using the real response writers.
 
 mod session;
 
@@ -15,7 +15,7 @@ pub(crate) fn transcript(script: &str) {
     run(Session::new(), script);
 }
 
-/// The same with somebody logged in and the mailbox selected.
+/// Runs `script` with a user logged in and the mailbox selected.
 pub(crate) fn selected_transcript(script: &str) {
     run(Session::selected(), script);
 }

@@ -24,7 +24,7 @@ pub(super) struct Session {
     machine: ImapServer,
     out: BytesMut,
     flags: Vec<FlagSet>,
-    /// Messages of the APPEND under way.
+    /// Messages of the APPEND in progress.
     appended: Vec<Vec<u8>>,
     login: Option<(Tag, LoginExchange)>,
     plain: Option<Tag>,

@@ -1,4 +1,4 @@
-//! Completed messages, read again by another parser.
+//! Tests that parse completed messages with an independent parser.
 
 use mail_parser::MessageParser;
 use proptest::prelude::*;

@@ -1,4 +1,4 @@
-//! Notices as people and programs read them.
+//! Tests of the human-readable and machine-readable parts of DSNs.
 
 use super::*;
 use crate::StructureReader;

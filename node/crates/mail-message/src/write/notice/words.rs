@@ -1,4 +1,4 @@
-//! What a notice says to a person: what happened, what it means, and what the far side said.
+//! The human-readable text of a DSN: what happened, what it means, and the remote server's reply.
 
 use mail_model::{StatusCode, original_address};
 
@@ -6,7 +6,7 @@ use super::{Notice, NoticeAction, Reported};
 use crate::limits::NOTICE_WORDS_BYTES_MAX;
 use crate::write::date::rfc5322_date;
 
-/// Where lines are broken, if they have a blank.
+/// The column at which lines are wrapped, if they contain a space.
 const COLUMNS: usize = 72;
 
 pub(super) fn subject(notice: &Notice<'_>) -> String {
@@ -69,7 +69,7 @@ pub(super) fn for_people(notice: &Notice<'_>, returns_all: bool) -> String {
     text
 }
 
-/// The address that the sender wrote to, if that is another one.
+/// The original recipient, if it differs from the final one.
 fn forwarded_from(to: &Reported<'_>) -> Option<String> {
     let original = original_address(to.original?)?;
     (!original.eq_ignore_ascii_case(to.address)).then(|| one_line(&original))
@@ -84,7 +84,7 @@ fn recipient_lines(to: &Reported<'_>) -> String {
     }
 }
 
-/// The lines below a recipient. Our own words explain themselves, a reply of the far side seldom does.
+/// The explanation below a recipient. A local reason is self-explanatory, but a remote reply seldom is.
 fn why(to: &Reported<'_>) -> Vec<String> {
     let words = one_line(to.words);
     if words.is_empty() {
@@ -102,7 +102,7 @@ fn why(to: &Reported<'_>) -> Vec<String> {
     lines
 }
 
-/// What a code of the far side means for the sender (RFC 3463).
+/// Explains a remote server's status code to the sender (RFC 3463).
 fn meaning(StatusCode(class, subject, detail): StatusCode) -> Option<&'static str> {
     Some(match (class, subject, detail) {
         (2, ..) => return None,
@@ -119,7 +119,7 @@ fn meaning(StatusCode(class, subject, detail): StatusCode) -> Option<&'static st
     })
 }
 
-/// Text from outside as one short line, without anything that moves the cursor or turns the direction of writing.
+/// Reduces untrusted text to one short line, without control characters or bidirectional overrides.
 pub(super) fn one_line(text: &str) -> String {
     let text = &text[..text.floor_char_boundary(NOTICE_WORDS_BYTES_MAX)];
     let is_gap = |letter: char| {
@@ -131,7 +131,7 @@ pub(super) fn one_line(text: &str) -> String {
     words.join(" ")
 }
 
-/// Breaks a line at blanks.
+/// Wraps a line at spaces.
 pub(super) fn wrapped(text: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {

@@ -1,4 +1,4 @@
-//! What the tests of this crate share: reading, and what must hold for the structure of any bytes at all.
+//! Shared test helpers: parsing, and the checks that must hold for the structure of any input.
 
 use mail_message::{
     PartKind, Section, SectionBytes, SectionText, Structure, StructureReader, StructureRow, append_body,
@@ -114,7 +114,7 @@ fn check_sections(structure: &Structure, message: &[u8]) {
         get(&[], SectionText::Header),
         "a filter without names lets everything through"
     );
-    // With the prefix read as part of the message, everything stands where the ranges say.
+    // When the prefix is parsed as part of the message, the offsets match the computed ranges.
     let together = read(&whole, 1_000);
     assert_eq!(together.parts.len(), structure.parts.len());
     for index in 0..structure.parts.len() {
