@@ -1,4 +1,4 @@
-//! Which replica is on which shelf. [`ReplicaPlace`] and [`Stage`] are stored and sent, so their numbers never change.
+//! The assignment of replicas to shelves. [`ReplicaPlace`] and [`Stage`] are stored and sent, so their CBOR indices never change.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 
 use crate::seating::VoteChange;
 
-/// Where a replica is: identities, never addresses, which may change.
+/// The location of a replica. It uses ids because addresses may change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct ReplicaPlace {
     /// The node whose process runs it.
@@ -18,23 +18,23 @@ pub struct ReplicaPlace {
     pub shelf: ShelfId,
 }
 
-/// How far a successor has come. What a group was founded with is a member from the start.
+/// The progress of a successor. A group's initial replicas are members from the start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Stage {
-    /// To be made by the node of its shelf. It has never run.
+    /// The shelf's node has yet to create it. It has never run.
     #[n(0)]
     Planned,
-    /// Made; it gets the log, and has no vote yet.
+    /// It exists and receives the log, but has no vote yet.
     #[n(1)]
     Joining,
-    /// It has taken the place of the one that it succeeds.
+    /// It has replaced its predecessor.
     #[default]
     #[n(2)]
     Member,
 }
 
-/// A replica as the cluster's directory has it.
+/// A replica's row in the cluster directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Assignment {
     /// Its id.
@@ -47,24 +47,24 @@ pub struct Assignment {
     pub votes: bool,
     /// Lost, or no longer needed: it never runs again.
     pub retired: bool,
-    /// Whose place it takes, unless it is the first on its seat.
+    /// The replica that it replaces. `None` for the first holder of a seat.
     pub succeeds: Option<ReplicaId>,
     /// How far it has come.
     pub stage: Stage,
-    /// When an accident took it, in milliseconds of log time.
+    /// When it was lost to a failure, in milliseconds of log time.
     pub lost_ms: Option<u64>,
-    /// It is gaining or losing its vote. `votes` says how it was before.
+    /// Set while it gains or loses its vote. `votes` holds the value from before the change.
     pub vote_change: Option<VoteChange>,
 }
 
 impl Assignment {
-    /// Whether it votes after the change of votes that is under way, if one is.
+    /// Whether it votes once any pending vote change completes.
     #[must_use]
     pub fn will_vote(&self) -> bool {
         self.votes != self.vote_change.is_some()
     }
 
-    /// Whether it is on its way to a seat that nobody had before.
+    /// Whether it is still being added on a new seat, with no predecessor.
     #[must_use]
     pub fn is_on_new_seat(&self) -> bool {
         !self.retired && self.succeeds.is_none() && self.stage != Stage::Member
@@ -87,8 +87,8 @@ pub fn by_group(rows: &[Assignment]) -> Groups {
     groups
 }
 
-/// Where a group's replicas ought to be: as founded, then as the directory says. The group's own membership counts
-/// wherever it is known.
+/// The intended locations of a group's replicas: from the bootstrap at first, later from the directory. The group's own
+/// membership takes precedence wherever it is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupPlan {
     /// The group.
@@ -102,7 +102,7 @@ pub struct GroupPlan {
 }
 
 impl GroupPlan {
-    /// The replicas of a group that was just founded by this plan, voters first.
+    /// The replicas of a group just bootstrapped from this plan, voters first.
     pub fn assignments(&self) -> impl Iterator<Item = Assignment> {
         let voters = self.voters.iter().map(|replica| (replica, true));
         let learners = self.learners.iter().map(|replica| (replica, false));

@@ -1,16 +1,15 @@
 //! Finds the moves that load shelves evenly: each gets replicas in proportion to its weight.
 //!
-//! The n-th replica on a shelf has a [`price`]. The shelf with the dearest replica gives one to the cheapest shelf on which that is
-//! as safe. Between shelves of equal price the prices of their nodes decide. Of the replicas that could go, the one goes that
-//! spreads leaders best.
+//! The n-th replica on a shelf has a [`price`]. The shelf with the highest price gives a replica to the cheapest shelf that is
+//! equally safe. Node prices break ties between shelves. Of the candidate replicas, the one that best spreads leaders moves.
 //!
 //! Invariants
-//! - No move changes what the voters of a group share.
-//! - Each move for load lowers the sum of the shelves' prices, or keeps it and lowers that of the nodes. A shelf's price does not
-//!   depend on its health or room. So the moves end, even if shelves come and go.
+//! - No move changes the failure domains that a group's voters share.
+//! - Each move for load lowers the sum of the shelf prices, or keeps it and lowers the sum of the node prices. A shelf's price
+//!   does not depend on its health or free space. Balancing therefore terminates, even if shelves come and go.
 //! - No move takes the last replica of the system group from a node.
 //!
-//! Must not know: time, and which moves are under way. It works on the groups as they will be when those have arrived.
+//! Must not know: time, and which moves are in progress. It sees the groups as they will be after those moves.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -34,8 +33,8 @@ pub(crate) struct Balance<'a> {
     givers: BTreeSet<Offer>,
     /// Open shelves by the price of one more.
     takers: BTreeSet<Offer>,
-    /// Shelves whose replicas found no better place. They are tried again when all others are done. Otherwise the shelves of a small
-    /// rack, which stay the dearest, would be searched before every move.
+    /// Shelves whose replicas found no better location. They are retried after all others. Otherwise the shelves of a small rack,
+    /// which keep the highest price, would be searched before every move.
     stuck: BTreeSet<ShelfId>,
     is_system_group_apart: bool,
 }
@@ -161,14 +160,14 @@ impl<'a> Balance<'a> {
                 safe.map(|(row, _)| *row).collect()
             });
             let free = safe.iter().filter(|row| !self.held[&to.shelf].contains(&row.group));
-            // Shelves that chose by number would all choose the same group, and their moves could not run at once.
+            // Choosing by group number would make all shelves pick the same group, so their moves could not run in parallel.
             let lot = |group| BuildHasherDefault::<DefaultHasher>::new().hash_one((group, to.shelf));
             let best = free.min_by_key(|row| (self.leader_cost(row, to), lot(row.group)))?;
             Some((**best, to))
         })
     }
 
-    /// By how much a move makes the leaders of nodes less even. Below zero they become more even.
+    /// How much a move worsens the balance of leaders across nodes. A negative value is an improvement.
     fn leader_cost(&self, from: &Assignment, to: &Spot) -> i128 {
         let rows = &self.groups[&from.group];
         let mut moved = rows.clone();
@@ -190,7 +189,7 @@ impl<'a> Balance<'a> {
         nodes.iter().for_each(|node| self.offer(*node, true));
     }
 
-    /// Adds the replicas and the leader of a group to the loads, or takes them out.
+    /// Adds a group's replicas and leader to the loads, or subtracts them.
     fn tally(&mut self, group: GroupId, is_in: bool) {
         let rows = &self.groups[&group];
         let step = |number: &mut u64| *number = if is_in { *number + 1 } else { *number - 1 };
@@ -211,7 +210,7 @@ impl<'a> Balance<'a> {
         }
     }
 
-    /// Lists the shelves of a node as givers and takers at their present prices, or takes them off the lists.
+    /// Adds a node's shelves to `givers` and `takers` at their current prices, or removes them.
     fn offer(&mut self, node: NodeId, is_in: bool) {
         let Some(node) = self.nodes.get(&node) else { return };
         for &Spot { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.scene.spot(*shelf)) {
@@ -222,20 +221,20 @@ impl<'a> Balance<'a> {
                 shelf,
             };
             set_member(&mut self.givers, offer(0), is_in && !self.stuck.contains(&shelf));
-            // A probation ends by itself, and the move waits for that.
+            // Probation expires by itself, and the move waits until then.
             let is_open = matches!(self.scene.use_of(shelf), Use::Open | Use::OnProbation);
             set_member(&mut self.takers, offer(1), is_in && is_open);
         }
     }
 }
 
-/// A move that makes voters safer is not for balance: it is [`Why::Crowded`], and waits for nobody.
+/// A move that makes voters safer is not a balancing move. It is [`Why::Crowded`] and never waits.
 fn is_as_safe(beside: &Neighbours<'_>, here: &Spot, there: &Spot) -> bool {
     let (here, there) = (beside.risk(here), beside.risk(there));
     there.voters == here.voters && there <= here
 }
 
-/// Puts the replica `from` of a group in another place.
+/// Moves the replica `from` to another location.
 pub(crate) fn relocate(rows: &mut [Assignment], from: &Assignment, to: ReplicaPlace) {
     for row in rows.iter_mut().filter(|row| row.replica == from.replica) {
         (row.place, row.retired) = (to, false);

@@ -1,4 +1,4 @@
-//! Says what the planner would do, before an administrator changes anything.
+//! Predicts the planner's moves before an administrator changes anything.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,17 +18,17 @@ use crate::succession::seats;
 pub struct Forecast {
     /// The moves that have begun.
     pub under_way: Vec<UnderWay>,
-    /// The moves to come, in order. Only the next one for want of room is among them, since its size is not known.
+    /// The future moves, in order. Of the moves caused by low free space only the next is included, because its size is unknown.
     pub moves: Vec<Move>,
     /// Lost or drained replicas that no shelf can take.
     pub homeless: Vec<Assignment>,
-    /// Why no move for balance can begin now.
+    /// Why no balancing move can start now.
     pub wait: Option<Wait>,
     /// How many complete replicas each shelf has now, and after all moves.
     pub loads: BTreeMap<ShelfId, (usize, usize)>,
 }
 
-/// A replica that is being made.
+/// A replica that is being created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct UnderWay {
     /// Its group.
@@ -49,7 +49,8 @@ pub struct DrainForecast {
 }
 
 impl Situation<'_> {
-    /// All moves to come. `filled` is from [`crate::Planner::note_room`], and `wall_ms` is as for [`crate::Planner::plan`].
+    /// Predicts all future moves. `filled` comes from [`crate::Planner::note_room`]. `wall_ms` is as for
+    /// [`crate::Planner::plan`].
     #[must_use]
     pub fn forecast(&self, filled: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
         let (mut uses, mut groups) = (self.uses_after_probation(), settled(self.groups));
@@ -106,7 +107,7 @@ impl Situation<'_> {
         loads
     }
 
-    /// A probation ends by itself, and moves wait for that.
+    /// Treats shelves on probation as open: probation expires by itself, and moves wait until then.
     fn uses_after_probation(&self) -> BTreeMap<ShelfId, Use> {
         let uses = self
             .shelves
@@ -118,7 +119,7 @@ impl Situation<'_> {
         uses.collect()
     }
 
-    /// What a drain of `shelf` would do, once the replicas that move now have arrived.
+    /// Predicts a drain of `shelf` that starts after the current moves complete.
     #[must_use]
     pub fn forecast_drain(&self, shelf: ShelfId) -> DrainForecast {
         let uses = self.uses_after_probation();
@@ -147,7 +148,7 @@ pub fn crowded_nodes<N: Ord + Clone>(voters: impl IntoIterator<Item = N>, nodes:
     if used.len() < nodes { crowded } else { BTreeSet::new() }
 }
 
-/// The [`crowded_nodes`] of a group once its successors have arrived.
+/// The [`crowded_nodes`] of a group once its successors are members.
 #[must_use]
 pub fn will_crowd(rows: &[Assignment], nodes: usize) -> BTreeSet<NodeId> {
     let voters = arrived(rows).into_iter().filter(|row| row.votes);
@@ -171,7 +172,7 @@ pub(crate) fn under_way(groups: &Groups) -> impl Iterator<Item = UnderWay> {
     })
 }
 
-/// The groups once their successors have arrived, without their past: one row for each member, lost ones included.
+/// The groups once their successors are members, without history: one row per member, including lost ones.
 pub(crate) fn settled(groups: &Groups) -> Groups {
     let member = |row| Assignment {
         stage: Stage::Member,
@@ -185,7 +186,7 @@ pub(crate) fn settled(groups: &Groups) -> Groups {
     settled.collect()
 }
 
-/// The replicas that a group has once its successors have arrived.
+/// A group's replicas once its successors are members.
 fn arrived(rows: &[Assignment]) -> Vec<Assignment> {
     let live = || rows.iter().filter(|row| !row.retired);
     let stays = |row: &&Assignment| live().all(|other| other.succeeds != Some(row.replica));

@@ -1,11 +1,11 @@
-//! Which voter should lead a group. The group's number picks one of the sorted places of its voters, or the next one if that is
-//! unfit. So all nodes agree without asking each other, and the planner knows what a move does to the leaders.
+//! Chooses a group's preferred leader. The group number indexes the sorted voter locations, and an unfit voter is skipped for the
+//! next. All nodes therefore agree without communicating, and the planner can predict how a move affects leaders.
 
 use mail_model::GroupId;
 
 use crate::assignment::ReplicaPlace;
 
-/// The voter that is to lead a group; `None` when none is fit.
+/// The preferred leader of a group, or `None` if no voter is fit.
 #[must_use]
 pub fn leader_of<T: Copy + Ord>(
     group: GroupId,
@@ -19,8 +19,8 @@ pub fn leader_of<T: Copy + Ord>(
     around.into_iter().find(|(place, _)| !unfit(*place)).map(|(_, id)| *id)
 }
 
-/// The members of a group in the order in which they archive it: the voters after its usual leader, that leader, and those without
-/// a vote. Members that are `away` come last. The flag of a member says whether it votes.
+/// Orders a group's members for archiving: the voters after the usual leader, then that leader, then the learners. Members that
+/// are `away` come last. Each member's flag says whether it votes.
 pub fn archivers_of<T: Copy + Ord>(
     group: GroupId,
     mut members: Vec<(ReplicaPlace, T, bool)>,
@@ -66,7 +66,7 @@ mod tests {
         let shares = |unfit: Option<u8>| {
             let mut shares = BTreeMap::new();
             for group in 0..12 {
-                // Whatever the ids of the replicas are.
+                // The result does not depend on the replica ids.
                 let voters = [2, 0, 1].map(|node| (at(node), ReplicaId(u64::from(node) * 7 % 5)));
                 let is_unfit = |place| unfit.is_some_and(|node| place == at(node));
                 *shares

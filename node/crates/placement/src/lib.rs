@@ -1,5 +1,5 @@
-//! Decides where the replicas of groups belong (DESIGN D15). The founding, the nodes, `holdfast shelf drain` and the simulator
-//! all ask this crate. `docs/developer/shelves.md` has the rules as tables.
+//! Decides where the replicas of groups belong (DESIGN D15). Bootstrap, the nodes, `holdfast shelf drain` and the simulator all
+//! use this crate. `docs/developer/shelves.md` has the rules as tables.
 //!
 //! | file | question |
 //! |---|---|
@@ -9,12 +9,12 @@
 //! | `scene` | Which replicas have to move at this moment? |
 //! | `balance` | Which further moves load the shelves evenly? |
 //! | `pace` | Which of those may begin now? |
-//! | `rebalance` | What has an administrator ordered, and how far is it? |
+//! | `rebalance` | What has an administrator ordered, and what is its progress? |
 //! | `leaders` | Which voter should lead? |
-//! | `planner` | All of that over time: how long has a shelf been away or full? |
+//! | `planner` | How long has a shelf been unavailable or full, and what should happen now? |
 //! | `forecast` | Which moves are to come, what would a drain do, and will a move make a group less safe? |
 //!
-//! Invariant: the crate is pure. The caller passes the time in, and carries the decisions out.
+//! Invariant: the crate is pure. The caller supplies the time and executes the decisions.
 //!
 //! Must not know: Raft, disks, how the directory stores its rows.
 

@@ -1,39 +1,39 @@
-//! Every bound of placement, with the relations between them proved.
+//! The limits of placement, with compile-time checks of their relations.
 
 use std::time::Duration;
 
-/// Replicas of a mail group when there are shelves enough.
+/// Replicas of a mail group if there are enough shelves.
 pub const REPLICATION_MAX: usize = 3;
-/// Voters of the system group when there are nodes enough.
+/// Voters of the system group if there are enough nodes.
 pub const SYSTEM_VOTERS_MAX: usize = 5;
 /// Voters that an administrator can give a group.
 pub const VOTERS_MAX: usize = 5;
 /// New groups that get their replicas at the same time.
 pub const FORMING_GROUPS_MAX: usize = 8;
-/// Steps for the seats of open groups after which a plan ends, so that repairs need not wait long.
+/// Maximum seat steps for open groups in one plan, so that repairs do not wait long.
 pub const SEAT_STEPS_AT_ONCE: usize = 32;
 
-/// How long the successor of a lost replica waits for the shelf that had it to be ready to take it, in milliseconds.
+/// How long the successor of a lost replica waits for the original shelf to become ready, in milliseconds.
 pub const SUCCESSOR_AFTER_MS: u64 = 5_000;
-/// Time between looks at whether replicas had better be elsewhere, while nothing changes.
+/// Interval between placement checks while the cluster is unchanged.
 pub const RESTED_FOR: Duration = Duration::from_secs(5);
-/// Replicas on their way to a shelf at once: how much room and time they take shows only then.
+/// Concurrent incoming replicas per shelf. Their size and copy time are unknown in advance.
 pub const ARRIVING_PER_SHELF_MAX: usize = 4;
-/// A shelf that was filling up takes no replicas for room or balance alone for so long, or they would go back and forth.
+/// How long a shelf that was filling up accepts no replicas moved only for free space or balance. This prevents oscillation.
 pub const FILLED_FOR: Duration = Duration::from_secs(7 * 86_400);
-/// A replica on its way to a shelf that has been away, or full, for so long goes elsewhere.
+/// An incoming replica is placed elsewhere after its target shelf has been unavailable or full for this long.
 pub const ARRIVAL_STOPPED_MAX: Duration = Duration::from_secs(120);
-/// Shelves that are lost within this time, in milliseconds, count together: when they are too many, nothing is replaced.
+/// Window for counting shelf losses, in milliseconds. If it contains too many, nothing is replaced.
 pub const LOSSES_WITHIN_MS: u64 = 600_000;
-/// Moves to or from one node at once, in a rebalance at normal pace.
+/// Concurrent moves to or from one node at normal pace.
 pub const NORMAL_MOVES_PER_NODE_MAX: usize = 2;
-/// The same at fast pace.
+/// Concurrent moves to or from one node at fast pace.
 pub const FAST_MOVES_PER_NODE_MAX: usize = 8;
-/// If their shelves are even, two nodes may differ by so much in replicas per weight. Less is not worth a move.
+/// Tolerated difference in replicas per weight between two nodes whose shelves are balanced. Less is not worth a move.
 pub const NODES_APART_PERCENT_MAX: u64 = 2;
-/// Rounds of a forecast. One round has a needed move of each group, or all moves for balance.
+/// Maximum rounds of a forecast. A round holds one required move per group, or all balancing moves.
 pub const FORECAST_ROUNDS_MAX: usize = 64;
-/// After a successor was given up, no move for balance begins for so many milliseconds.
+/// How long balancing pauses after a successor is abandoned, in milliseconds.
 pub const BALANCE_AFTER_FAILURE_MS: u64 = 120_000;
 
 const _: () = assert!(NORMAL_MOVES_PER_NODE_MAX <= FAST_MOVES_PER_NODE_MAX);

@@ -1,4 +1,4 @@
-//! How many moves for balance may be under way at once, and when none may begin.
+//! Limits concurrent balancing moves, and defines when none may start.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,12 +12,12 @@ use crate::limits::{ARRIVING_PER_SHELF_MAX, FAST_MOVES_PER_NODE_MAX, NORMAL_MOVE
 use crate::scene::{Move, Scene, Use};
 use crate::succession::is_in_motion;
 
-/// How fast a rebalance goes. It is stored, so its numbers never change.
+/// The speed of a rebalance. It is stored, so its CBOR indices never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
 #[cbor(index_only)]
 #[serde(rename_all = "lowercase")]
 pub enum Pace {
-    /// One move in the cluster. The cluster never goes faster by itself.
+    /// One move at a time in the cluster. Automatic rebalancing never goes faster.
     #[n(0)]
     Slow,
     /// One move to or from each shelf, and [`NORMAL_MOVES_PER_NODE_MAX`] for each node.
@@ -28,24 +28,24 @@ pub enum Pace {
     Fast,
 }
 
-/// Why no move for balance begins, whatever the pace.
+/// Why no balancing move starts, at any pace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wait {
-    /// This shelf has replicas, and is away.
+    /// This shelf holds replicas and is unavailable.
     Away(ShelfId),
     /// This group lacks a replica.
     Repair(GroupId),
     /// Replicas are leaving this drained shelf.
     Drain(ShelfId),
-    /// A successor on this shelf was given up a moment ago. The next one might fail alike.
+    /// A successor on this shelf was recently abandoned. The next one might fail the same way.
     FailedMove(ShelfId),
-    /// Many shelves were lost lately.
+    /// Many shelves were lost recently.
     Losses,
     /// The next move goes to this shelf, which is suspect.
     Probation(ShelfId),
 }
 
-/// Counts the moves under way, whatever their reason.
+/// Counts the moves in progress, whatever their reason.
 #[derive(Default)]
 struct Traffic {
     groups: BTreeSet<GroupId>,
@@ -54,7 +54,7 @@ struct Traffic {
 }
 
 impl Pace {
-    /// Those of `moves` that may begin now. It stops at the first that may not, since later moves build on earlier ones.
+    /// Returns the longest prefix of `moves` that may start now. Later moves depend on earlier ones, so none is skipped.
     pub(crate) fn admit(self, scene: &Scene<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
         let mut traffic = Traffic::default();
         for UnderWay { group, from, to } in under_way(scene.groups) {

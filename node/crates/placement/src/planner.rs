@@ -1,5 +1,5 @@
-//! Plans successors over time. It remembers how long shelves have been away or full, and asks [`Scene`] what has to move.
-//! When nothing has to, it asks [`Balance`].
+//! Plans successors over time. Tracks how long shelves have been unavailable or full, and asks [`Scene`] for required moves. If
+//! there are none, it asks [`Balance`].
 //!
 //! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has it.
 
@@ -21,16 +21,16 @@ use crate::scene::{Move, Scene, Use};
 use crate::situation::{Condition, Situation};
 use crate::succession::{is_whole, vacancies};
 
-/// Each node has a planner, and the node that leads the system group asks its own. Times are durations since any fixed moment, by a
-/// clock that never goes back.
+/// The placement planner. Every node has one, but only the leader of the system group plans. Times are durations since an
+/// arbitrary epoch on a monotonic clock.
 pub struct Planner {
     replace_after: Duration,
     away_since: BTreeMap<ShelfId, Duration>,
-    /// Since when a shelf has had no room for the rest of its successors' data.
+    /// Since when each shelf has lacked space for the rest of its successors' data.
     full_since: BTreeMap<ShelfId, Duration>,
     /// When a shelf was last nearly full. Replicas that left it should not come back soon.
     filled_at: BTreeMap<ShelfId, Duration>,
-    /// Since when no shelf came back, and nothing held balancing back.
+    /// The last time a shelf came back or balancing was blocked.
     well_since: Duration,
     rebalance: Rebalance,
     rest: Option<Rest>,
@@ -38,31 +38,31 @@ pub struct Planner {
     homeless_told: BTreeSet<ReplicaId>,
 }
 
-/// The last plan was empty. The planner does not plan again for a while, unless the cluster changes.
+/// Recorded after an empty plan. The planner skips planning for a while, unless the cluster changes.
 struct Rest {
     until: Duration,
     uses: BTreeMap<ShelfId, Use>,
     groups: Groups,
 }
 
-/// What the caller has to do. If it fails to change the directory, the next plan asks for the same again.
+/// Actions for the caller. If the caller fails to update the directory, the next plan repeats them.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Decisions {
     /// Successors to retire because they cannot be completed, each with the reason.
     pub abandoned: Vec<(Assignment, &'static str)>,
     /// Successors to enter into the directory.
     pub moves: Vec<Move>,
-    /// Lost or drained replicas that no shelf can take. Each is named once.
+    /// Lost or drained replicas that no shelf can take. Each is reported once.
     pub homeless: Vec<Assignment>,
-    /// So many shelves were lost that the planner has stopped all moves (DESIGN D8). Said once.
+    /// The planner has stopped all moves because too many shelves were lost (DESIGN D8). Reported once.
     pub too_many_losses: bool,
     /// A rebalance begins with these moves, or is finished.
     pub steer: Option<Steer>,
 }
 
 impl Planner {
-    /// A shelf may be away for `replace_after` before its replicas are made elsewhere. The planner balances by itself when all
-    /// has been well for as long.
+    /// Replicas are recreated elsewhere after their shelf has been unavailable for `replace_after`. Automatic rebalancing starts
+    /// after the cluster has been healthy for the same time.
     #[must_use]
     pub fn new(replace_after: Duration, now: Duration) -> Self {
         Self {
@@ -78,14 +78,14 @@ impl Planner {
         }
     }
 
-    /// Another node plans now. This planner misses what happens meanwhile, so its waiting times start over.
+    /// Resets the timers when another node takes over planning, because this planner misses events from then on.
     pub fn stand_down(&mut self, now: Duration) {
         self.away_since.clear();
         self.full_since.clear();
         self.well_since = now;
     }
 
-    /// Takes note of what the directory says of the rebalance.
+    /// Records the rebalance state from the directory.
     pub fn follow(&mut self, rebalance: Rebalance, now: Duration) {
         if std::mem::replace(&mut self.rebalance, rebalance) != rebalance {
             self.rest = None;
@@ -95,8 +95,8 @@ impl Planner {
         }
     }
 
-    /// Takes note of shelves that are nearly full, and returns all that were lately. Nodes that do not plan call this too, so the
-    /// next leader does not fill those shelves again.
+    /// Records nearly full shelves and returns all that were nearly full recently. Nodes that do not plan also call this, so that
+    /// the next leader does not refill those shelves.
     pub fn note_room(&mut self, shelves: &BTreeMap<ShelfId, Condition>, now: Duration) -> BTreeSet<ShelfId> {
         let filling = shelves
             .iter()
@@ -106,7 +106,7 @@ impl Planner {
         self.filled_at.keys().copied().collect()
     }
 
-    /// The shelves that have been away for so long that their replicas move.
+    /// The shelves that have been unavailable long enough for their replicas to move.
     #[must_use]
     pub fn long_away(&self, now: Duration) -> BTreeSet<ShelfId> {
         let shelves = self.away_since.keys().copied();
@@ -156,7 +156,7 @@ impl Planner {
         }
     }
 
-    /// The moves for balance that begin now, and what that means for the rebalance.
+    /// Returns the balancing moves to start now and the resulting change of the rebalance state.
     fn balance(&self, scene: &Scene<'_>, is_whole: bool, now: Duration) -> (Vec<Move>, Option<Steer>) {
         let Rebalance {
             state, pace, since_ms, ..
@@ -179,7 +179,7 @@ impl Planner {
         (moves, steer)
     }
 
-    /// Notes how each shelf is, and says what it is good for.
+    /// Updates each shelf's timers and classifies it as a [`Use`].
     fn uses(&mut self, situation: &Situation<'_>, now: Duration) -> BTreeMap<ShelfId, Use> {
         let (mut uses, filled) = (BTreeMap::new(), self.note_room(&situation.shelves, now));
         for (&shelf, condition) in &situation.shelves {
@@ -207,7 +207,7 @@ impl Planner {
         uses
     }
 
-    /// Incomplete successors whose shelves went away or ran out of room.
+    /// Incomplete successors whose shelves became unavailable or ran out of space.
     fn abandoned(&self, scene: &Scene<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
         let lasts = |since: Option<&Duration>| since.is_some_and(|at| now >= *at + ARRIVAL_STOPPED_MAX);
         let with_reason = |row: &Assignment| {
@@ -223,7 +223,8 @@ impl Planner {
     }
 }
 
-/// What holds all moves for balance back. A shelf without replicas does not: a large cluster always has a dead disk.
+/// Returns the reason that blocks all balancing moves. Shelves without replicas are ignored: a large cluster always has a dead
+/// disk.
 pub(crate) fn balance_waits(situation: &Situation<'_>, wall_ms: u64) -> Option<Wait> {
     let groups = situation.groups;
     let condition = |shelf: &ShelfId| situation.shelves.get(shelf).copied().unwrap_or_default();
@@ -247,7 +248,7 @@ pub(crate) fn balance_waits(situation: &Situation<'_>, wall_ms: u64) -> Option<W
     reasons.into_iter().flatten().next()
 }
 
-/// Replicas that were lost lately. Log time stays ahead after clocks were ahead, so a time far in the future does not count.
+/// Recently lost replicas. Log time stays ahead after a clock ran ahead, so timestamps far in the future are ignored.
 fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<Item = &Assignment> {
     let is_recent = move |ms: u64| ms.abs_diff(wall_ms) < within_ms;
     groups
@@ -256,7 +257,7 @@ fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<I
         .filter(move |row| row.lost_ms.is_some_and(is_recent))
 }
 
-/// Whether so many shelves were lost lately that a mistake is likelier than bad luck.
+/// Whether so many shelves were lost recently that a mistake is more likely than real failures.
 fn has_too_many_losses(situation: &Situation<'_>, wall_ms: u64) -> bool {
     let lost = lost_within(situation.groups, LOSSES_WITHIN_MS, wall_ms).filter(|row| row.stage == Stage::Member);
     let (nodes, shelves): (BTreeSet<NodeId>, BTreeSet<ShelfId>) =

@@ -1,13 +1,13 @@
-//! What the directory stores of a rebalance: its state, pace and progress, and no moves. The numbers of fields never change.
+//! The rebalance record in the directory: state, pace and progress, but no moves. The CBOR field indices never change.
 //!
-//! Invariant: the directory's `apply` calls [`Rebalance::steered`]. Its answers change only with a level.
+//! Invariant: the directory's `apply` calls [`Rebalance::steered`], so its results may change only with a new level.
 
 use minicbor::{Decode, Encode};
 use serde::{Deserialize, Serialize};
 
 use crate::pace::Pace;
 
-/// The present or last rebalance. The default stands for a cluster that never had one.
+/// The current or last rebalance. The default value means that the cluster never had one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Rebalance {
     /// Whether it runs.
@@ -16,7 +16,7 @@ pub struct Rebalance {
     /// The pace that an administrator has set. `None` if the cluster balances by itself.
     #[n(1)]
     pub pace: Option<Pace>,
-    /// Successors that became members while it ran. Those of a pause would distort its rate.
+    /// Successors that became members while it ran. Those during a pause are excluded because they would distort the rate.
     #[n(2)]
     pub moved: u64,
     /// Log time of the last change of state or pace, in milliseconds since 1970.
@@ -27,7 +27,7 @@ pub struct Rebalance {
     pub ran_ms: u64,
 }
 
-/// See [`Rebalance`].
+/// The state of a [`Rebalance`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
 #[cbor(index_only)]
 #[serde(rename_all = "lowercase")]
@@ -39,7 +39,7 @@ pub enum RebalanceState {
     /// Moves begin as the pace allows.
     #[n(1)]
     Running,
-    /// No move for balance begins.
+    /// No balancing move starts.
     #[n(2)]
     Paused,
     /// An administrator has ended the last one.
@@ -50,10 +50,10 @@ pub enum RebalanceState {
 /// A change to a [`Rebalance`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Steer {
-    /// An administrator starts one, or lets the present one run at this pace. Without a pace it keeps the one that was set.
+    /// An administrator starts a rebalance or changes the pace of the current one. `None` keeps the pace that was set.
     #[n(0)]
     Start(#[n(0)] Option<Pace>),
-    /// An administrator holds back all moves for balance, automatic ones too.
+    /// An administrator pauses all balancing moves, including automatic ones.
     #[n(1)]
     Pause,
     /// An administrator ends a pause.
@@ -62,13 +62,13 @@ pub enum Steer {
     /// An administrator ends the rebalance.
     #[n(3)]
     Stop,
-    /// The planner starts one by itself.
+    /// The planner starts an automatic rebalance.
     #[n(4)]
     StartAutomatic,
     /// The planner has found nothing more to move.
     #[n(5)]
     Finish {
-        /// The [`Rebalance::since_ms`] that it saw. A later start may have a reason that it did not see.
+        /// The [`Rebalance::since_ms`] that the planner saw. A later start may have a cause that the planner has not seen.
         #[n(0)]
         since_ms: u64,
     },
@@ -89,14 +89,14 @@ impl Rebalance {
         }
     }
 
-    /// The rebalance after a change. A change that does not fit its state has no effect, so each may be repeated.
+    /// Returns the state after a change. A change that is invalid in the current state has no effect, so each may be retried.
     #[must_use]
     pub fn steered(self, steer: Steer, now_ms: u64) -> Self {
         use RebalanceState::{Idle, Paused, Running, Stopped};
         let open = if self.is_open() { self } else { Self::default() };
         let (state, pace) = match (steer, self.state) {
             (Steer::Start(pace), _) => (Running, pace.or(open.pace).or(Some(Pace::Normal))),
-            // The planner starts an automatic one again when it is time.
+            // The planner restarts an automatic rebalance when it is due.
             (Steer::Resume, Paused) if self.pace.is_none() => (Idle, None),
             (Steer::StartAutomatic, Idle | Stopped) | (Steer::Resume, Paused) => (Running, open.pace),
             (Steer::Pause, Idle | Running | Stopped) => (Paused, open.pace),

@@ -1,26 +1,26 @@
-//! How much room a shelf has, by what it is enough for (DESIGN D12). Its node measures and says it; what follows for leaders,
-//! for new replicas and for commands that make a group grow is decided from that.
+//! Free-space classes of a shelf (DESIGN D12). The shelf's node measures and reports the class. It governs leadership, new
+//! replicas and commands that grow a group.
 
 use minicbor::{Decode, Encode};
 
-/// Ordered from most room to least. Each step keeps the restrictions of the steps before it.
+/// Ordered from most free space to least. Each class includes the restrictions of the earlier ones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Room {
-    /// Everything.
+    /// No restrictions.
     #[default]
     #[n(0)]
     Enough,
-    /// What is there, and no new replicas.
+    /// The shelf keeps its replicas but accepts no new ones.
     #[n(1)]
     NoReplicas,
-    /// It does not lead any more either, and replicas move away where that is as safe.
+    /// Its replicas also stop leading, and move to equally safe shelves where possible.
     #[n(2)]
     NoLeaders,
-    /// Groups with most replicas on such shelves take nothing that makes them grow.
+    /// A group with a majority of replicas on such shelves rejects commands that grow it.
     #[n(3)]
     NoGrowth,
-    /// Nothing: a disk that runs out in the middle of a write stops it in a worse place.
+    /// No writes at all. Running out of space in the middle of a write would leave a worse state.
     #[n(4)]
     Nothing,
 }

@@ -1,10 +1,10 @@
-//! Which replicas get a successor, and where: the table "What moves" of `docs/developer/shelves.md`. Pure (DESIGN D15): how the
-//! cluster is in, moves out.
+//! Decides which replicas get a successor, and where: the table "What moves" in `docs/developer/shelves.md`. A pure function from
+//! cluster state to moves (DESIGN D15).
 //!
 //! Invariants
-//! - At most one replica of a group is on its way, and [`ARRIVING_PER_SHELF_MAX`] on their way to a shelf.
-//! - An intact voter never moves to where it is less safe, unless an administrator has accepted that.
-//! - Every chain of moves ends: a move leaves a shelf that takes no replicas, or makes a group safer.
+//! - At most one replica per group is in transit, and at most [`ARRIVING_PER_SHELF_MAX`] to one shelf.
+//! - An intact voter never moves to a less safe shelf, unless an administrator has accepted that.
+//! - Every chain of moves terminates: a move leaves a shelf that accepts no replicas, or makes a group safer.
 //!
 //! Must not know: clocks, disks, the directory.
 
@@ -17,24 +17,24 @@ use crate::limits::ARRIVING_PER_SHELF_MAX;
 use crate::spots::{Shared, Spot, place_one};
 use crate::succession::{is_in_motion, seats};
 
-/// What a shelf is good for, as far as replicas go.
+/// How placement may use a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Use {
     /// It takes replicas.
     Open,
-    /// It was nearly full lately. It takes a replica only if that has to move and is safest there.
+    /// It was nearly full recently. It accepts a replica only if the replica must move and is safest there.
     WasFilling,
-    /// It is new, or was in trouble lately. It takes only successors of lost replicas.
+    /// It is new or had problems recently. It accepts only successors of lost replicas.
     OnProbation,
-    /// It keeps what it has.
+    /// It keeps its replicas and accepts no new ones.
     Closed,
-    /// It fills up: its replicas should move away, one after the other.
+    /// It is filling up. Its replicas should move away one at a time.
     Filling,
-    /// It has been away for long.
+    /// It has been unavailable for a long time.
     Away,
     /// An administrator wants it empty.
     Drained,
-    /// The same, even if its groups are less safe afterwards.
+    /// Like `Drained`, even if its groups become less safe.
     DrainedAtAnyRisk,
 }
 
@@ -53,11 +53,11 @@ pub enum Why {
     Crowded,
     /// An administrator wants its shelf empty.
     Drained,
-    /// Its shelf has been away for long.
+    /// Its shelf has been unavailable for a long time.
     Away,
-    /// Its shelf fills up.
+    /// Its shelf is filling up.
     Filling,
-    /// Shelves are loaded more evenly so.
+    /// The move balances the load across shelves.
     Spread,
 }
 
@@ -72,20 +72,20 @@ pub struct Move {
     pub why: Why,
 }
 
-/// The cluster, as decisions about replicas want it.
+/// The view of the cluster used for placement decisions.
 pub(crate) struct Scene<'a> {
-    /// Every shelf, with what it shares with others.
+    /// Every shelf, with its failure domains.
     pub(crate) spots: &'a [Spot],
     pub(crate) groups: &'a Groups,
-    /// What each shelf is good for; those that are missing are closed.
+    /// The use of each shelf. Missing shelves count as closed.
     pub(crate) uses: &'a BTreeMap<ShelfId, Use>,
-    /// The shelves, sorted into kinds. Those of one kind have the same node and labels, so a replica is as safe on each.
+    /// The shelves grouped by kind. Shelves of one kind have the same node and labels, so they are equally safe.
     kinds: Vec<Vec<&'a Spot>>,
     /// Each shelf with the index of its kind.
     by_shelf: BTreeMap<ShelfId, (&'a Spot, usize)>,
 }
 
-/// What was decided.
+/// The result of planning.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Plan {
     pub(crate) moves: Vec<Move>,
@@ -93,12 +93,12 @@ pub(crate) struct Plan {
     pub(crate) homeless: Vec<Assignment>,
 }
 
-/// What a replica shares with the rest of its group. Less is safer, and voters count first.
+/// The failure domains that a replica shares with the rest of its group. Lower is safer, and voters are compared first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Risk {
-    /// With other voters, if it votes itself. This decides what the group survives.
+    /// Shared with other voters, if it votes itself. This determines which failures the group survives.
     pub(crate) voters: Shared,
-    /// With learners, too.
+    /// Shared with all other replicas, including learners.
     all: Shared,
 }
 
@@ -120,7 +120,7 @@ impl Neighbours<'_> {
     }
 }
 
-/// Replicas of each shelf: all, and those on their way there.
+/// Replica counts per shelf: total and incoming.
 pub(crate) struct Loads(BTreeMap<ShelfId, (u64, usize)>);
 
 impl Loads {
@@ -176,12 +176,12 @@ impl<'a> Scene<'a> {
         self.by_shelf.get(&shelf).copied()
     }
 
-    /// What has to move. Where one of the `just_lost` can soon go back to its own shelf, that is waited for.
+    /// Returns the required moves. A replica in `just_lost` is skipped while its own shelf is not yet ready for the successor.
     pub(crate) fn needed(&self, just_lost: &BTreeSet<ReplicaId>) -> Plan {
         self.needed_up_to(just_lost, ARRIVING_PER_SHELF_MAX)
     }
 
-    /// The same, with at most `arriving_max` replicas on their way to a shelf.
+    /// Like `needed`, with at most `arriving_max` incoming replicas per shelf.
     pub(crate) fn needed_up_to(&self, just_lost: &BTreeSet<ReplicaId>, arriving_max: usize) -> Plan {
         let (mut plan, mut loads) = (Plan::default(), Loads::of(self.groups));
         let mut filling_moves = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));
@@ -214,8 +214,8 @@ impl<'a> Scene<'a> {
         plan
     }
 
-    /// Whether a new plan would avoid the shelf of a successor that has no room there. The new plan assumes that the data of
-    /// this successor is removed.
+    /// Whether replanning would choose another shelf for a successor whose shelf is full. Assumes that this successor's data is
+    /// removed.
     pub(crate) fn would_go_elsewhere(&self, arriving: &Assignment) -> bool {
         let rows = self.groups.get(&arriving.group).into_iter().flatten();
         let others: Vec<Assignment> = rows.filter(|row| row.replica != arriving.replica).copied().collect();
@@ -234,7 +234,7 @@ impl<'a> Scene<'a> {
         to != Some(arriving.place.shelf)
     }
 
-    /// Whether a group has just lost a replica whose own shelf does not take the next one yet.
+    /// Whether a group has just lost a replica whose shelf is not yet ready for the successor.
     fn awaits_its_shelf(&self, rows: &[Assignment], just_lost: &BTreeSet<ReplicaId>) -> bool {
         let is_ready = |row: &Assignment| {
             matches!(
@@ -261,7 +261,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Whether a replica of a group is on its way from a shelf that fills up.
+    /// Whether one of a group's replicas is moving off a shelf that is filling up.
     fn is_leaving_a_filling_shelf(&self, rows: &[Assignment]) -> bool {
         let arriving = rows.iter().filter(|row| !row.retired && row.stage != Stage::Member);
         let left: Vec<_> = arriving.filter_map(|row| row.succeeds).collect();
@@ -284,16 +284,16 @@ impl<'a> Scene<'a> {
 
     fn may_take(&self, shelf: ShelfId, from: &Assignment, why: Why) -> bool {
         match self.use_of(shelf) {
-            // It may have been full, and what has moved away would come back.
+            // The shelf may have been full, and the replicas that left it would move back.
             Use::WasFilling if why == Why::Filling => false,
             Use::Open | Use::WasFilling => from.retired || shelf != from.place.shelf,
-            // Two replicas on one node for want of another would be the greater risk.
+            // Placing two replicas on one node for lack of another shelf would be riskier.
             Use::OnProbation => from.retired,
             Use::Closed | Use::Filling | Use::Away | Use::Drained | Use::DrainedAtAnyRisk => false,
         }
     }
 
-    /// The best shelf for a successor. That of one that is lost may be ready to take it.
+    /// The best shelf for a successor. For a lost replica, this may be the original shelf.
     pub(crate) fn place_for(&self, from: &Assignment, why: Why, loads: &Loads) -> Option<ShelfId> {
         let was_at = from.retired.then_some(from.place.shelf);
         let neighbours = self.beside(from);
@@ -326,7 +326,7 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Whether the group would survive less after this move.
+    /// Whether this move reduces the group's fault tolerance.
     pub(crate) fn weakens(&self, from: &Assignment, to: ShelfId) -> bool {
         self.risk(from, to).voters > self.risk(from, from.place.shelf).voters
     }

@@ -1,4 +1,4 @@
-//! What a node knows of the cluster when it asks for a decision.
+//! The cluster state that a node passes to the planner.
 
 use std::collections::BTreeMap;
 
@@ -12,27 +12,27 @@ use crate::spots::Spot;
 /// Where the replicas of a drained shelf may go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Drain {
-    /// Only where they are as safe. They wait while there is no such shelf.
+    /// Only to equally safe shelves. Replicas stay until there is one.
     Safely,
-    /// To the best shelf that there is, even if the cluster survives less then.
+    /// To the best available shelf, even if that reduces fault tolerance.
     AtAnyRisk,
 }
 
-/// How a shelf is at this moment. The default is a healthy shelf.
+/// The current condition of a shelf. The default is a healthy shelf.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Condition {
     /// The shelf is out of use, or its node does not answer.
     pub is_away: bool,
     /// The shelf should not lead.
     pub is_unfit: bool,
-    /// How much room it has.
+    /// Its free-space class.
     pub room: Room,
     /// Whether an administrator wants it empty.
     pub drain: Option<Drain>,
 }
 
 impl Condition {
-    /// What the shelf is good for, without regard to its history.
+    /// Classifies the shelf, ignoring its history.
     pub(crate) fn present_use(self) -> Use {
         match self.room {
             _ if self.drain == Some(Drain::Safely) => Use::Drained,
@@ -48,11 +48,11 @@ impl Condition {
 
 /// The cluster at one moment.
 pub struct Situation<'a> {
-    /// Every shelf, with what it shares with others.
+    /// Every shelf, with its failure domains.
     pub spots: &'a [Spot],
     /// Every replica.
     pub groups: &'a Groups,
-    /// How each shelf is. A shelf that is missing here takes no replicas.
+    /// The condition of each shelf. A missing shelf accepts no replicas.
     pub shelves: BTreeMap<ShelfId, Condition>,
 }
 

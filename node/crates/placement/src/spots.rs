@@ -1,12 +1,12 @@
-//! Which shelves fail together, and which of them are best for the replicas of a group (DESIGN D2, D15).
+//! Failure domains of shelves, and the choice of shelves for a group's replicas (DESIGN D2, D15).
 //!
 //! Invariants
-//! - A pure function: the same shelves in the same order give the same places.
-//! - The replicas of a group are on distinct shelves, and on distinct nodes when there are enough; with fewer nodes no
-//!   node has more of them than it must.
-//! - Among the choices that are left, racks, enclosures and links are shared as little as the search finds (it tries
-//!   each shelf as the first and then goes for the best next one), then shelves and nodes are loaded evenly.
-//! - Replica ids rise by one from the given counter and are never given twice.
+//! - Placement is a pure function: the same shelves in the same order give the same result.
+//! - A group's replicas are on distinct shelves, and on distinct nodes if there are enough. With fewer nodes, no node has more of
+//!   them than necessary.
+//! - Next, a greedy search from each starting shelf minimises shared racks, enclosures and links. Last, shelves and nodes are
+//!   loaded evenly.
+//! - Replica ids count up from the given counter and are never reused.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use crate::assignment::{GroupPlan, ReplicaPlace};
 use crate::limits::{REPLICATION_MAX, SYSTEM_VOTERS_MAX};
 
-/// What fails together: shelves with an equal label do, whatever node they are on.
+/// Failure domains. Shelves with an equal label fail together, on whichever node they are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Encode, Decode)]
 #[serde(deny_unknown_fields)]
 pub struct Labels {
@@ -36,7 +36,7 @@ pub struct Labels {
 }
 
 impl Labels {
-    /// Whether there is none.
+    /// Whether no label is set.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
@@ -50,7 +50,7 @@ pub struct Spot {
     pub node: NodeId,
     /// The shelf, unique in the cluster.
     pub shelf: ShelfId,
-    /// What it shares with others.
+    /// Its failure domains.
     pub labels: Labels,
     /// Shelves get replicas in proportion to their weights.
     pub weight: u32,
@@ -65,14 +65,14 @@ impl Spot {
     }
 }
 
-/// Voters of a mail group when nothing else is asked for: three when there are shelves enough, else one, since two
-/// survive no more than one does.
+/// The default number of voters of a mail group: three if there are enough shelves, else one. Two voters tolerate no more
+/// failures than one.
 #[must_use]
 pub fn replication_default(shelves: usize) -> usize {
     if shelves >= REPLICATION_MAX { REPLICATION_MAX } else { 1 }
 }
 
-/// Voters of the system group: on up to five nodes, an odd number of them, never fewer than a mail group may have.
+/// The number of voters of the system group: odd, on up to five nodes, and at least the default of a mail group.
 fn system_voters(nodes: usize, shelves: usize) -> usize {
     let on_nodes = nodes.min(SYSTEM_VOTERS_MAX);
     let odd = if on_nodes % 2 == 1 {
@@ -83,8 +83,8 @@ fn system_voters(nodes: usize, shelves: usize) -> usize {
     odd.max(replication_default(shelves))
 }
 
-/// Places the system group and `groups` mail groups of `replication` voters each. The first replica of a group is the
-/// one that founds it; these are spread too. Replica ids go on from `next_replica`, which is moved past them.
+/// Places the system group and `groups` mail groups of `replication` voters each. A group's first replica bootstraps it, and
+/// first replicas are spread evenly too. Replica ids are allocated from `next_replica`.
 ///
 /// With fewer shelves than `replication`, each shelf gets one replica of each group.
 #[must_use]
@@ -104,9 +104,9 @@ pub(crate) fn price(nth: u64, weight: u64) -> u64 {
     ((2 * nth).saturating_sub(1) << 36) / weight.max(1)
 }
 
-/// Where the next replica of a group goes, beside those on the shelves `beside`: by the same rules, among the shelves that
-/// `may_take` it. `carried` says how many replicas a shelf has; before that counts that the replica `was_at` a shelf, where
-/// bodies of it may be left. `None` when there is no such shelf.
+/// Chooses the shelf for one more replica of a group whose other replicas are on `beside`. It applies the rules of `place` to the
+/// shelves that pass `may_take`, and returns `None` if there are none. `carried` gives a shelf's replica count. The shelf
+/// `was_at` takes priority over load, because it may still hold the replica's bodies.
 pub(crate) fn place_one(
     spots: &[Spot],
     carried: impl Fn(ShelfId) -> u64,
@@ -126,12 +126,12 @@ pub(crate) fn place_one(
     Some(spots[best].shelf)
 }
 
-/// The shelves with what they have been given so far.
+/// The shelves and their load so far.
 struct Board<'a> {
     spots: &'a [Spot],
     /// Replicas on each shelf.
     load: Vec<u64>,
-    /// Groups founded by each shelf.
+    /// Groups bootstrapped by each shelf.
     firsts: Vec<u64>,
     nodes: BTreeMap<NodeId, NodeLoad>,
 }
@@ -143,7 +143,7 @@ struct NodeLoad {
     firsts: u64,
 }
 
-/// What the replicas of one group share with each other, by how many of them do; less is better, the first first.
+/// How many failure domains a group's replicas share. Lower is better, and earlier fields take priority.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Shared {
     nodes: usize,
@@ -215,7 +215,7 @@ impl<'a> Board<'a> {
         best.map_or_else(Vec::new, |(_, chosen)| chosen)
     }
 
-    /// One shelf, the least loaded, on each node that has none of `chosen`.
+    /// The least loaded shelf of each node that has none of `chosen`.
     fn learners(&self, chosen: &[usize]) -> Vec<usize> {
         let served: BTreeSet<NodeId> = chosen.iter().map(|at| self.spots[*at].node).collect();
         let others = self.nodes.keys().filter(|node| !served.contains(node));
@@ -227,7 +227,7 @@ impl<'a> Board<'a> {
         others.filter_map(on).collect()
     }
 
-    /// How much a shelf has to carry already: itself, then its node, both by weight, then its place in the list.
+    /// Sort key for load: the shelf's weighted load, then its node's, then its index.
     fn burden(&self, at: usize) -> (u64, u64, usize) {
         let node = &self.nodes[&self.spots[at].node];
         let own = price(self.load[at] + 1, self.spots[at].weight.into());

@@ -1,12 +1,11 @@
-//! Which replicas a group ought to have, and who has to do what for it to have them: decided from the rows that the cluster's
-//! directory has, by the same code in every node and in the simulator (DESIGN D15). `docs/developer/shelves.md` has the table.
+//! Derives a group's target members, and the steps to reach them, from the directory's rows. Every node and the simulator run
+//! this code (DESIGN D15). `docs/developer/shelves.md` has the table.
 //!
 //! Invariants
-//! - A replica that is lost, or is to move, stays a member until its successor has taken its place, so that a majority stays
-//!   what it was.
-//! - An id whose replica ran once and is gone is given up; only one that never ran is made.
-//! - Nothing here is given up that would leave a group without a majority of good replicas ([`may_retire`]).
-//! - The directory's `apply` calls [`may_retire`] and [`is_in_motion`]. Their answers change only with a level.
+//! - A lost or moving replica stays a member until its successor replaces it, so the quorum size does not change.
+//! - If a replica has run and is now missing, its id is retired. Only a replica that never ran is created.
+//! - No replica is retired if its group would lose its majority of intact replicas ([`may_retire`]).
+//! - The directory's `apply` calls [`may_retire`] and [`is_in_motion`], so their results may change only with a new level.
 //!
 //! Must not know: how rows are stored, disks, clocks.
 
@@ -16,31 +15,31 @@ use mail_model::{GroupId, Level, ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, GroupPlan, Members, Stage};
 
-/// What a replica's shelf says of it.
+/// A replica as recorded on its shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OnShelf {
     /// Its id.
     pub replica: ReplicaId,
     /// Its group.
     pub group: GroupId,
-    /// It is there, and must not run.
+    /// It exists but must not run.
     pub retired: bool,
 }
 
-/// Something that the node of a shelf has to do.
+/// An action for the node of a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LocalStep {
-    /// Make this replica, durably, and say so before it runs.
+    /// Create this replica durably, and report that before it runs.
     Make(ReplicaId, GroupId),
-    /// It is made: say so.
+    /// Report that it has been created.
     Announce(ReplicaId),
     /// It is the first replica of a new group: make it the only member.
     Found(ReplicaId),
-    /// It is lost: have it given up.
+    /// It is lost: ask the directory to retire it.
     GiveUp(ReplicaId),
-    /// It was given up: never run it again.
+    /// The directory has retired it: never run it again.
     Retire(ReplicaId),
-    /// Others have taken its place: what it has here is of no use any more.
+    /// It has been replaced: delete its data.
     Remove(ReplicaId),
 }
 
@@ -62,7 +61,7 @@ pub(crate) fn holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item
     of_group.filter(|row| !is_succeeded(rows, row))
 }
 
-/// The members that a group ought to have now. One that is lost stays until somebody is there to take its place.
+/// The current target members of a group. A lost member stays until a successor can replace it.
 #[must_use]
 pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
     let member = |holder| {
@@ -76,13 +75,13 @@ pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
     holders(rows, group).chain(new).map(member).collect()
 }
 
-/// Whether a group has all its replicas, and none is on its way.
+/// Whether a group has all its replicas and none is in transit.
 #[must_use]
 pub fn is_whole(rows: &[Assignment], group: GroupId) -> bool {
     holders(rows, group).all(|holder| !holder.retired) && !is_in_motion(rows, group)
 }
 
-/// Where the replicas of a group are that may answer, and its level.
+/// The locations of a group's replicas that can answer requests, and its level.
 #[must_use]
 pub fn group_plan(rows: &[Assignment], group: GroupId, level: Level) -> GroupPlan {
     let of_group = rows
@@ -100,7 +99,7 @@ pub fn group_plan(rows: &[Assignment], group: GroupId, level: Level) -> GroupPla
     }
 }
 
-/// Members of a group that are lost and have no successor on its way.
+/// Lost members of a group that have no pending successor.
 #[must_use]
 pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     let mut seats = seats(rows, group);
@@ -108,24 +107,24 @@ pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     seats
 }
 
-/// Members of a group that have no successor on its way, the lost ones among them.
+/// Members of a group that have no pending successor, including lost ones.
 #[must_use]
 pub fn seats(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     let alone = holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
     alone.copied().collect()
 }
 
-/// Whether a replica is on its way in a group, or its votes are changing. No successor is planned then.
+/// Whether a group has a replica in transit or a pending vote change. No successor is planned then.
 #[must_use]
 pub fn is_in_motion(rows: &[Assignment], group: GroupId) -> bool {
     let mut of_group = rows.iter().filter(|row| row.group == group);
     of_group.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
 }
 
-/// Whether `lost` may be given up: every group keeps a majority of good voters. Says which one would not.
+/// Checks that every group keeps a majority of intact voters if `lost` is retired.
 ///
 /// # Errors
-/// The group that would be left without.
+/// The group that would lose its majority.
 pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(), GroupId> {
     let groups: BTreeSet<GroupId> = rows
         .iter()
@@ -145,8 +144,8 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
     Ok(())
 }
 
-/// Whether the retired successor `abandoned` never became a member, and the next successor is on another shelf. A successor on the
-/// same shelf uses its data again.
+/// Whether the retired successor `abandoned` never became a member and the next successor is on another shelf. A successor on the
+/// same shelf reuses its data.
 fn is_made_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
     let mut others = rows
         .iter()
@@ -156,14 +155,14 @@ fn is_made_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
         && others.any(|row| row.succeeds == abandoned.succeeds)
 }
 
-/// What the node of `shelf` has to do, given what is on it. Doing a step again changes nothing.
+/// The steps that the node of `shelf` must take, given the replicas on it. Steps are idempotent.
 #[must_use]
 pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) -> Vec<LocalStep> {
     let mut steps = Vec::new();
     for row in rows.iter().filter(|row| row.place.shelf == shelf) {
         let found = on_shelf.iter().find(|found| found.replica == row.replica);
         if found.is_some_and(|found| found.group != row.group) {
-            // The id was given twice, when a directory forgot that it had given it: this one can never be made here.
+            // The id was allocated twice because a directory lost the first allocation. This replica can never be created here.
             steps.extend((!row.retired).then_some(LocalStep::GiveUp(row.replica)));
             continue;
         }
@@ -177,7 +176,7 @@ pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) ->
                 Some(LocalStep::Found(row.replica))
             }
             (true, _, Some(false)) => Some(LocalStep::Retire(row.replica)),
-            // It is kept until its group does without it, or the next one that is planned is made elsewhere.
+            // Keep it until its group is complete without it, or the next successor is planned on another shelf.
             (true, _, Some(true)) if is_whole(rows, row.group) || is_made_elsewhere(rows, row) => {
                 Some(LocalStep::Remove(row.replica))
             }
@@ -264,7 +263,7 @@ mod tests {
             retired(successor(4, 3, Stage::Joining)),
         ];
         assert_eq!(vacancies(&rows, GROUP), [rows[2]]);
-        // One that had taken the place is succeeded itself.
+        // A former successor is replaced in turn.
         let rows = [
             founding(1),
             founding(2),
@@ -338,7 +337,7 @@ mod tests {
         };
         let next = successor(5, 3, Stage::Planned);
         assert_eq!(steps(next), [LocalStep::Remove(abandoned.replica)]);
-        // On the same shelf it is used again.
+        // On the same shelf it is reused.
         let same = Assignment {
             place: abandoned.place,
             ..next
@@ -363,8 +362,8 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever is lost when, as far as it may be given up: a majority of the places is held by good replicas, every place
-        /// has one holder, and the group gets whole again.
+        /// For any sequence of permitted losses, intact replicas hold a majority of the seats, every seat has one holder, and the
+        /// group becomes complete again.
         #[test]
         fn groups_get_whole_again(losses in prop::collection::vec((0_u8..40, 0_u8..4), 0..40)) {
             let mut rows = vec![founding(1), founding(2), founding(3)];
@@ -384,7 +383,7 @@ mod tests {
         }
     }
 
-    /// What nodes and leaders do, one step each.
+    /// Simulates one step of each node and leader.
     fn advance(rows: &mut Vec<Assignment>) {
         if let Some(vacant) = vacancies(rows, GROUP).first().filter(|_| !is_in_motion(rows, GROUP)) {
             let id = u8::try_from(rows.len() + 1).expect("few");

@@ -1,4 +1,4 @@
-//! A cluster for tests, in which every move is complete at once.
+//! A test cluster in which every move completes immediately.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +16,7 @@ pub(crate) struct World {
 }
 
 impl World {
-    /// A cluster as it is founded, each node with so many shelves.
+    /// A newly bootstrapped cluster with the given number of shelves per node.
     pub(crate) fn of(shelves: &[u8]) -> Self {
         let on_node = |(node, shelves): (u8, &u8)| {
             let spot = move |shelf| Spot {
@@ -43,7 +43,7 @@ impl World {
         Scene::new(&self.spots, &self.groups, &self.uses)
     }
 
-    /// The cluster with all shelves well but the `odd` ones.
+    /// The cluster with all shelves healthy except the `odd` ones.
     pub(crate) fn situation(&self, odd: &[(ShelfId, Condition)]) -> Situation<'_> {
         let well = self.spots.iter().map(|spot| (spot.shelf, Condition::default()));
         Situation {
@@ -53,7 +53,7 @@ impl World {
         }
     }
 
-    /// Does what is decided, until nothing is. Returns how many moves that took.
+    /// Applies planned moves until there are none. Returns their number.
     pub(crate) fn settle(&mut self) -> usize {
         let mut taken = 0;
         for _ in 0..1_000 {
@@ -95,7 +95,7 @@ impl World {
         });
     }
 
-    /// Gives one replica on `from` a successor on `to`, which stays on its way.
+    /// Gives one replica on `from` a successor on `to` and leaves that move incomplete.
     pub(crate) fn begin_move(&mut self, from: ShelfId, to: ShelfId) -> Assignment {
         let can_move = |row: &&Assignment| row.place.shelf == from && !self.on(to).contains(&row.group);
         let before = *self.rows().find(can_move).expect("one can move");

@@ -1,4 +1,4 @@
-//! What other nodes ask, and this node itself: each frame goes to the owner of what it is about.
+//! Dispatches request frames, from other nodes or this one, to the responsible component.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::rpc::{self, RequestRow, refused};
 use crate::types::{GroupTypes, LogCommand};
 
 impl<C: GroupTypes> Node<C> {
-    /// Answers one frame of `from`. What cannot be answered is refused in the reply.
+    /// Answers one frame from `from`. An invalid request gets a refusal as its reply.
     pub(crate) async fn answer(&self, from: NodeId, frame: Bytes) -> Bytes {
         match rpc::read_request(&frame) {
             Ok((row, rest)) => self.dispatch(from, row, rest).await,
@@ -23,7 +23,7 @@ impl<C: GroupTypes> Node<C> {
         }
     }
 
-    /// Rare kinds with large futures are boxed: every frame pays for the largest one.
+    /// Rare requests with large futures are boxed, because the largest future sets the size for every frame.
     async fn dispatch(&self, from: NodeId, row: RequestRow, rest: Bytes) -> Bytes {
         let Self {
             peers,

@@ -1,10 +1,10 @@
-//! What the layers above see of replication: the state machine trait that the mail store implements, and the
-//! client by which a front node changes and reads groups. Nothing here names openraft, quinn or a database.
+//! The public interface of replication: the state machine trait that the mail store implements, and the client through which a
+//! front node writes and reads groups. It exposes no openraft, quinn or database types.
 //!
 //! Invariants
-//! - A command that `propose` answered with `Ok` is committed on a majority and applied where the reply came from.
-//! - `ProposeError::NotDone`, and `NoSpace`, means that the command has had no effect and never will have one.
-//! - `ProposeError::Uncertain` is said only without a majority: the command may or may not take effect, once.
+//! - If `propose` returns `Ok`, the command is committed on a majority and applied on the replica that replied.
+//! - `ProposeError::NotDone` and `NoSpace` mean that the command has had no effect and never will.
+//! - `ProposeError::Uncertain` occurs only without a quorum. The command takes effect at most once.
 //! - A `Token` only grows.
 
 use std::collections::BTreeSet;
@@ -23,72 +23,72 @@ use crate::limits::FEED_EVENTS_MAX;
 /// A boxed future, so that [`GroupClient`] can be a trait object.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// What a group's commands mean. Implemented above: by mail groups, and by the directory in group 0.
+/// Interprets a group's commands. Mail groups implement it, and so does the directory in group 0.
 ///
-/// State keys are any bytes that do not start with `0xFF`; those belong to replication.
+/// State keys are arbitrary bytes, except that keys starting with `0xFF` are reserved for replication.
 pub trait StateMachine: Send + Sync + 'static {
     /// Applies one committed command and returns its encoded reply.
     ///
-    /// Depends on nothing but the state in `txn`, `at` and `payload`, so that every replica does the same, whatever program runs
-    /// it: what a later program does otherwise begins at a level of its own. An impossible command is an encoded rejection, never
-    /// a panic: every replica would repeat it for ever.
+    /// Must depend only on the state in `txn`, `at` and `payload`, so that all replicas agree whichever version they run. A
+    /// change of behaviour needs a new level. An invalid command must return an encoded rejection and never panic, because every
+    /// replica would repeat the panic forever.
     ///
     /// # Errors
-    /// Only what the shelf reports; the replica stops then.
+    /// Only shelf errors. They stop the replica.
     fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError>;
 
-    /// Whether a command puts more on the disk than it takes off in the end. Such commands wait for room (DESIGN D12); asked
-    /// of a leader whose group has too little of it, never by `apply`.
+    /// Whether a command increases net disk usage. Such commands need free space (DESIGN D12). Only a leader whose group is low
+    /// on space calls this. `apply` never does.
     fn grows(&self, payload: &[u8]) -> bool;
 
-    /// Answers one read against a consistent view, in a form that every program can read which knows the group's `level`. Runs on an
-    /// I/O thread of the shelf.
+    /// Answers one read from a consistent view. Every version that supports the group's `level` must be able to decode the reply.
+    /// Runs on an I/O thread of the shelf.
     ///
     /// # Errors
-    /// Only what the shelf reports; a request that makes no sense is an encoded answer.
+    /// Only shelf errors. An invalid request gets an encoded reply.
     fn query(&self, view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError>;
 
     /// Log indexes of the blobs that the state refers to, ascending, at or above `from`, at most `limit`.
     ///
     /// # Errors
-    /// Only what the shelf reports.
+    /// Only shelf errors.
     fn live_blobs(&self, view: &StateView, from: LogIndex, limit: usize) -> Result<Vec<LogIndex>, ShelfError>;
 
-    /// The payload of the command that a group applies before any other when it goes on from `replica` alone, and may lack what it
-    /// had acknowledged last: no number that was given then may be given again.
+    /// The payload that a group applies first after it is recovered from `replica` alone. The group may have lost its last
+    /// acknowledged entries, and numbers issued in them must not be reused.
     fn first_when_alone(&self, _replica: ReplicaId) -> Option<Bytes> {
         None
     }
 
-    /// Replicas of any group that the state says never run again: only the cluster's directory says such things.
+    /// The retired replicas, of any group, that the state lists. Only the cluster directory lists any.
     ///
     /// # Errors
-    /// Only what the shelf reports.
+    /// Only shelf errors.
     fn given_up(&self, _view: &StateView) -> Result<GivenUp, ShelfError> {
         Ok(GivenUp::default())
     }
 }
 
-/// The replicas that never run again, as one copy of the cluster's directory has them.
+/// The retired replicas according to one copy of the cluster directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GivenUp {
-    /// When that directory last went on from one replica alone, in milliseconds since 1970; 0 if it never did.
+    /// When that directory was last recovered from a single replica, in milliseconds since 1970. 0 if never.
     pub recovered_ms: u64,
     /// The replicas, of all groups.
     pub replicas: BTreeSet<ReplicaId>,
-    /// More of them, whose rows are gone.
+    /// Further retired replicas whose rows were deleted.
     pub gone: placement::Gone,
 }
 
 impl GivenUp {
-    /// Whether a replica is one of them.
+    /// Whether a replica is retired.
     #[must_use]
     pub fn has(&self, replica: ReplicaId) -> bool {
         self.replicas.contains(&replica) || self.gone.contains(replica)
     }
 }
 
-/// Where in its group's log a command stands.
+/// The position of a command in its group's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AppliedAt {
     /// The group whose log this is.
@@ -97,37 +97,37 @@ pub struct AppliedAt {
     pub index: LogIndex,
     /// Milliseconds since 1970 as stamped by leaders, the running maximum of the log (DESIGN D5).
     pub log_time_ms: u64,
-    /// Length of the stored record that travelled with this entry, if one did.
+    /// Length of this entry's blob record, if it has one.
     pub blob_len: Option<u32>,
-    /// The group's level at this entry: it decides about behaviour, limits, and the form of rows, replies and events.
+    /// The group's level at this entry. It determines behaviour, limits, and the format of rows, replies and events.
     pub level: Level,
 }
 
-/// A change to propose: a small payload for `apply`, and at most one body piece kept apart under the entry's index.
+/// A change to propose: a small payload for `apply`, and at most one body piece stored separately under the entry's index.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Command {
     /// What `apply` sees; at most [`crate::limits::PAYLOAD_BYTES_MAX`].
     pub payload: Bytes,
     /// One stored piece record (see `shelf::piece`); at most [`crate::limits::BLOB_BYTES_MAX`].
     pub blob: Option<Bytes>,
-    /// The lowest level at which a group takes it. Below that it waits.
+    /// The minimum group level for this command. Below it, the command waits.
     pub level: Level,
 }
 
 /// The answer to a proposal that took effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
-    /// Where it stands in the log.
+    /// Its log index.
     pub index: LogIndex,
     /// What `apply` returned.
     pub reply: Bytes,
 }
 
-/// The highest log index seen in a group: reads that carry it see at least that much.
+/// The highest log index seen in a group. A read with this token sees at least that index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Token(pub u64);
 
-/// The answer to a query, with what it reflects.
+/// A query's reply and the log index that it reflects.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueryReply {
     /// The applied index of the view that answered.
@@ -136,32 +136,32 @@ pub struct QueryReply {
     pub reply: Bytes,
 }
 
-/// Why a proposal has no reply.
+/// Why a proposal failed.
 #[derive(Clone, Debug, thiserror::Error, PartialEq, Eq)]
 pub enum ProposeError {
-    /// It had no effect and never will have one; trying again later may help.
-    #[error("group {group} did not take the change: {reason}")]
+    /// It had no effect and never will. A later retry may succeed.
+    #[error("group {group} did not accept the change: {reason}")]
     NotDone {
         /// The group asked.
         group: GroupId,
-        /// What stood in the way, for the log.
+        /// The cause, for logging.
         reason: String,
     },
-    /// It would have grown the group, most of whose shelves are full (DESIGN D12): it had no effect and never will have one.
+    /// It would have grown a group with a majority of full shelves (DESIGN D12). It had no effect and never will.
     #[error("group {group} has no space for it")]
     NoSpace {
         /// The group asked.
         group: GroupId,
     },
-    /// The group has no majority within reach: it may or may not take effect.
+    /// No quorum is reachable. The command may or may not take effect.
     #[error("group {group} lost its majority before it answered: {reason}")]
     Uncertain {
         /// The group asked.
         group: GroupId,
-        /// What stood in the way, for the log.
+        /// The cause, for logging.
         reason: String,
     },
-    /// Larger than an entry may be.
+    /// The command exceeds the size limit of an entry.
     #[error("a command of {bytes} bytes is over the limit of {limit}")]
     TooLarge {
         /// Size of the part that is too large.
@@ -171,21 +171,21 @@ pub enum ProposeError {
     },
 }
 
-/// Why a read has no answer.
+/// Why a read failed.
 #[derive(Clone, Debug, thiserror::Error, PartialEq, Eq)]
 pub enum ReadError {
-    /// No replica within reach could answer before the deadline; trying again later may help.
+    /// No reachable replica answered before the deadline. A later retry may succeed.
     #[error("group {group} cannot be read now: {reason}")]
     Unavailable {
         /// The group asked.
         group: GroupId,
-        /// What stood in the way, for the log.
+        /// The cause, for logging.
         reason: String,
     },
     /// The bytes do not exist: they were freed.
     #[error("blob {0} does not exist")]
     NoSuchBlob(BlobId),
-    /// No replica has them whole; one that is away may.
+    /// No reachable replica has an intact copy. An unavailable one may.
     #[error("blob {0} is damaged in all copies")]
     Damaged(BlobId),
 }
@@ -200,17 +200,17 @@ pub enum FeedEvent {
         /// What `apply` emitted.
         event: Bytes,
     },
-    /// Events may be missing: read the state anew.
+    /// Events may have been missed. Re-read the state.
     Lagged,
 }
 
-/// A subscription to one topic of one group, wherever its replica is. Ends never; after a gap it says `Lagged`.
+/// A subscription to one topic of one group, served by any replica. It never ends, and yields `Lagged` after a gap.
 pub struct Feed {
     events: mpsc::Receiver<FeedEvent>,
 }
 
 impl Feed {
-    /// A feed, and where its events are put in. Without that it has ended.
+    /// Creates a feed and its sender. Dropping the sender ends the feed.
     #[must_use]
     pub fn new() -> (Sender<FeedEvent>, Self) {
         let (sender, events) = mpsc::channel(FEED_EVENTS_MAX);
@@ -222,22 +222,22 @@ impl Feed {
         self.events.recv().await
     }
 
-    /// An event that is there already. Cancel safe by having no await.
+    /// Returns a queued event without waiting.
     pub fn try_next(&mut self) -> Option<FeedEvent> {
         self.events.try_recv().ok()
     }
 }
 
-/// The plain bytes of a piece, and what its record says of them.
+/// A piece's summary and plain bytes.
 pub type CheckedPiece = (PieceSummary, Bytes);
 
-/// How a front node changes and reads groups, wherever their replicas are. One method, one promise.
+/// The client through which a front node writes and reads groups, wherever their replicas are. Each method gives one guarantee.
 ///
 /// `within` bounds the whole call, retries included.
 pub trait GroupClient: Send + Sync + 'static {
-    /// Commits and applies `command` exactly once, whatever fails meanwhile.
+    /// Commits and applies `command` exactly once, despite failures.
     ///
-    /// Not cancel safe in the sense that a dropped future leaves the outcome unknown.
+    /// Not cancel safe: dropping the future leaves the outcome unknown.
     fn propose(
         &self,
         group: GroupId,
@@ -260,8 +260,8 @@ pub trait GroupClient: Send + Sync + 'static {
     /// The plain bytes of one piece, checked against the BLAKE3 in its record.
     fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>>;
 
-    /// Several pieces of a group in one read, each checked in the same way, as far as a replica of this node has them. `None`
-    /// says nothing: ask [`GroupClient::read_blob`], which looks elsewhere, too.
+    /// Reads and checks several pieces of a group at once, from local replicas only. For a `None` result, call
+    /// [`GroupClient::read_blob`], which also tries other nodes.
     fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
         let _ = group;
         Box::pin(std::future::ready(vec![None; indexes.len()]))
@@ -270,20 +270,20 @@ pub trait GroupClient: Send + Sync + 'static {
     /// Subscribes to what `apply` emits under `topic`.
     fn subscribe(&self, group: GroupId, topic: u64) -> Feed;
 
-    /// The mail groups of this cluster, ascending; group 0, the directory's, is not among them.
+    /// The cluster's mail groups in ascending order, excluding group 0 (the directory).
     fn mail_groups(&self) -> Vec<GroupId>;
 
-    /// Whether this node leads the group at the moment: background work of a group runs where it leads.
+    /// Whether this node currently leads the group. A group's background work runs on its leader.
     fn leads(&self, group: GroupId) -> bool;
 
-    /// The group's level as far as this node knows it, which may be too low: commands are encoded for it.
+    /// The group's level as known to this node, possibly too low. Commands are encoded for this level.
     fn level(&self, group: GroupId) -> Level {
         let _ = group;
         Level::FIRST
     }
 
-    /// How far this node has applied what the group has committed: an answer that reflects as much is as good as a new one.
-    /// `None` says nothing.
+    /// The group's applied index on this node, or `None` if unknown. A cached reply that reflects this index is as fresh as a new
+    /// local read.
     fn applied_here(&self, group: GroupId) -> Option<Token> {
         let _ = group;
         None

@@ -1,6 +1,6 @@
-//! Any bytes as frames between nodes and as stored records, for the fuzz targets `frames` and `records`.
+//! Decodes arbitrary bytes as inter-node frames and stored records, for the fuzz targets `frames` and `records`.
 //!
-//! Invariant: what can be read can be written, and is then read as the same. A violation panics.
+//! Invariant: any decoded value can be encoded and decodes to the same value again. A violation panics.
 
 use bytes::Bytes;
 use openraft::EntryPayload;
@@ -13,7 +13,7 @@ use crate::types::{Entry, LogId, StoredMembership, Vote};
 /// Kinds of records that [`record()`] knows.
 pub const KINDS: u8 = 4;
 
-/// Reads `bytes` as the record that `kind` says, modulo [`KINDS`].
+/// Decodes `bytes` as the record type `kind` modulo [`KINDS`].
 ///
 /// # Panics
 /// When the invariant of this module does not hold.
@@ -30,12 +30,12 @@ pub fn record(kind: u8, bytes: &[u8]) {
 fn twice<R: Record>(bytes: &Bytes) {
     if let Ok(value) = R::from_record(bytes) {
         let once = value.to_record();
-        let again = R::from_record(&once).unwrap_or_else(|error| panic!("what was written cannot be read: {error}"));
+        let again = R::from_record(&once).unwrap_or_else(|error| panic!("failed to decode a re-encoded record: {error}"));
         assert_eq!(again.to_record(), once);
     }
 }
 
-/// Reads `frame` as a request of another node, and what follows its row as that row says.
+/// Decodes `frame` as another node's request, including the data that follows its row.
 ///
 /// # Panics
 /// When the invariant of this module does not hold.
@@ -44,7 +44,7 @@ pub fn request(frame: &[u8]) {
         return;
     };
     let once = rpc::write_request(&row, &rest);
-    let (row, rest) = rpc::read_request(&once).expect("what was written can be read");
+    let (row, rest) = rpc::read_request(&once).expect("a re-encoded request decodes");
     assert_eq!(rpc::write_request(&row, &rest), once);
     match row {
         RequestRow::Append { lengths, .. } => {
@@ -82,7 +82,7 @@ pub fn reply(frame: &[u8]) {
         return;
     };
     let once = rpc::write_reply(&row, &rest);
-    let (row, rest) = rpc::read_reply(&once).expect("what was written can be read");
+    let (row, rest) = rpc::read_reply(&once).expect("a re-encoded reply decodes");
     assert_eq!(rpc::write_reply(&row, &rest), once);
     if let ReplyRow::Proposed { outcome, .. } = row {
         drop(outcome.with_reply(rest));

@@ -1,32 +1,32 @@
 //! Groups of replicas over shelves: consensus (openraft), exactly-once requests, snapshots and change feeds. The only
 //! crate that knows openraft.
 //!
-//! Each folder owns what it knows, and names only those below it:
+//! Each module owns its state and uses only the modules below it:
 //!
 //! ```text
-//! node, answers   one handle for the layer above, one entrance for frames of other nodes
+//! node, answers   the public handle, and the dispatcher for frames from other nodes
 //!    v
-//! members         who belongs to a group, who leads it, at which level it is
-//! archiving       what backups read of a group, and its state made of that again
+//! members         membership, leadership and level of a group
+//! archiving       reading a group for backups, and restoring its state
 //!    v
-//! requests        changes and reads of groups: asked from here, answered from here
+//! requests        writes and reads of groups, client side and server side
 //!    v
-//! replicas        what runs on this node, and what must not
+//! replicas        the replicas that run on this node, and those that must not
 //!    v      v
-//! peers    raft   how the other nodes are | log, state machine, snapshots, network of one replica
+//! peers    raft   health of the other nodes | log, state machine, snapshots, network of one replica
 //!    v      v
-//! api, types, record, rpc, transport       what all of them speak in; quic is the transport of the product
+//! api, types, record, rpc, transport       shared types and formats; quic is the production transport
 //! ```
 //!
-//! Two things go the other way, each by a trait of the lower part: a node asks itself as it asks others (`Handler`), and replicas
-//! get from elsewhere what they lack (`Elsewhere`). `tidy.rs` holds the arrows.
+//! Two calls go upwards, each through a trait of the lower module: a node sends requests to itself (`Handler`), and replicas
+//! fetch missing data from other replicas (`Elsewhere`). `tidy.rs` enforces the layering.
 //!
 //! Invariants
 //! - A reply to a request is given only after its entry is durable on a majority of the group's replicas and applied.
 //! - A request takes effect once, however often it is sent.
-//! - No type of openraft's is stored or sent in its own form.
+//! - No openraft type is stored or sent in openraft's own encoding.
 //!
-//! Must not know: mail. What a command means is the [`StateMachine`]'s business.
+//! Must not know: mail. The [`StateMachine`] interprets commands.
 
 mod answers;
 mod api;
@@ -69,7 +69,7 @@ pub use types::{GroupTypes, Incarnation, TokioTypes};
 // Types of `placement` that this crate takes and returns.
 pub use placement::{GroupPlan, Members, ReplicaPlace, Room};
 
-// What the layer above needs of the shelf.
+// Shelf types that the layer above needs.
 #[cfg(feature = "testing")]
 pub use shelf::ReplicaStore;
 pub use shelf::limits::{PIECE_BYTES, PIECE_OVERHEAD_MAX};

@@ -1,6 +1,6 @@
-//! A node's part in the groups, as the layer above uses it: one handle, whose methods hand on to the owners of what they ask for.
+//! The public handle for a node's replication. Its methods delegate to the responsible components.
 //!
-//! Must not know: what commands mean, where bytes lie on disk.
+//! Must not know: the meaning of commands, and the disk layout.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,23 +24,23 @@ use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
 use crate::types::{GroupTypes, Incarnation, ReplicaPlace, TokioTypes};
 
-/// Who this node is and which groups there are.
+/// This node's identity and the cluster's groups.
 pub struct ReplicatorConfig {
     /// This node.
     pub node: NodeId,
-    /// This start of it.
+    /// Identifies this run of the node.
     pub incarnation: Incarnation,
     /// Every group of the cluster.
     pub groups: Vec<GroupPlan>,
-    /// The shelves of this node. Until it has looked at each of them, it does not know which replicas were given up.
+    /// The shelves of this node. It must read all of them before it knows which replicas are retired.
     pub shelves: BTreeSet<ShelfId>,
-    /// For log time.
+    /// The source of log time.
     pub clock: Arc<dyn Clock>,
-    /// The highest level that this program knows.
+    /// The highest level that this version supports.
     pub knows: Level,
 }
 
-/// The owners of what a node knows and does, each of which may use those before it.
+/// The components of a node's replication. Each may use the ones listed before it.
 pub struct Node<C: GroupTypes> {
     pub(crate) peers: Arc<Peers<C>>,
     pub(crate) replicas: Arc<Replicas<C>>,
@@ -48,7 +48,7 @@ pub struct Node<C: GroupTypes> {
     pub(crate) groups: Arc<Groups<C>>,
 }
 
-/// Handle to a node's part in the groups. Cheap to clone.
+/// Handle to a node's replication. Cheap to clone.
 pub struct Replicator<C: GroupTypes> {
     pub(crate) node: Arc<Node<C>>,
 }
@@ -62,7 +62,7 @@ impl<C: GroupTypes> Clone for Replicator<C> {
 
 /// This node and its network.
 impl<C: Runtime> Replicator<C> {
-    /// Knows the groups, runs nothing yet.
+    /// Creates the replicator without starting any replica.
     #[must_use]
     pub fn new(config: ReplicatorConfig) -> Self {
         let plans = Plans::new(config.groups);
@@ -78,19 +78,19 @@ impl<C: Runtime> Replicator<C> {
             requests,
             groups,
         });
-        // Weak ones, or nothing of it would ever end.
+        // Weak references avoid a cycle that would never be dropped.
         let (elsewhere, own) = (Arc::downgrade(&node.requests), Arc::downgrade(&node));
         node.replicas.ask_elsewhere_by(elsewhere);
         node.peers.answer_by(own);
         Self { node }
     }
 
-    /// Gives it the network, once. Before that no other node can be reached.
+    /// Sets the transport, once. Other nodes are unreachable until then.
     pub fn connect(&self, transport: Arc<dyn Transport>) {
         self.node.peers.connect(transport);
     }
 
-    /// Starts sending heartbeats and watching the other nodes of the cluster; ends with the last handle.
+    /// Starts sending heartbeats and monitoring the other nodes. The tasks exit when the last handle is dropped.
     pub fn watch_peers(&self) {
         let Node {
             peers,
@@ -103,8 +103,8 @@ impl<C: Runtime> Replicator<C> {
         groups.watch();
     }
 
-    /// Says which nodes the cluster has; at first those of the groups. To be called again and again: a node that has left stays
-    /// watched while a replica here has it as a member, since its silence is what moves leaders away from it.
+    /// Sets the cluster's nodes, which are initially those of the groups. Call it periodically. A removed node stays monitored
+    /// while a local replica lists it as a member, because its silence triggers failover.
     pub fn set_nodes(&self, mut nodes: BTreeSet<NodeId>) {
         for replica in self.node.replicas.all() {
             nodes.extend(replica.members().iter().map(|(_, place, _)| place.node));
@@ -112,19 +112,19 @@ impl<C: Runtime> Replicator<C> {
         self.node.peers.set_nodes(nodes);
     }
 
-    /// Which nodes and shelves are known here to be out of order.
+    /// This node's view of node and shelf health.
     #[must_use]
     pub fn health(&self) -> Health {
         self.node.peers.health().clone()
     }
 
-    /// How this node's clock is, next to those of the others.
+    /// The status of this node's clock relative to the others.
     #[must_use]
     pub fn clock(&self) -> ClockStatus {
         self.node.peers.timeline().status()
     }
 
-    /// Has every group that is led from here led from elsewhere, then stops all replicas.
+    /// Transfers leadership of all locally led groups, then stops all replicas.
     pub async fn stop(&self) {
         self.node.replicas.stop().await;
     }
@@ -132,13 +132,13 @@ impl<C: Runtime> Replicator<C> {
 
 /// The shelves of this node.
 impl<C: Runtime> Replicator<C> {
-    /// Says which shelves of this node are short of room. Groups of which most replicas are on shelves with
-    /// [`Room::NoGrowth`] or less take nothing that makes them grow until this is said anew (DESIGN D12).
+    /// Sets which local shelves are low on free space, until the next call. A group with a majority of replicas on shelves with
+    /// [`Room::NoGrowth`] or less rejects commands that grow it (DESIGN D12).
     pub fn set_short_of_room(&self, short_of_room: Vec<(ShelfId, Room)>) {
         self.node.peers.set_short_of_room(short_of_room);
     }
 
-    /// The mail groups that this node leads, and whose voters are so short of room that they had better give up what they can spare.
+    /// The locally led mail groups whose voters are so low on space that they should free what they can.
     #[must_use]
     pub fn led_groups_that_fill_up(&self) -> Vec<GroupId> {
         if self.node.peers.health().short_of_room.is_empty() {
@@ -154,27 +154,26 @@ impl<C: Runtime> Replicator<C> {
         self.mail_groups().into_iter().filter(fills_up).collect()
     }
 
-    /// Says which shelves of this node had better not lead until this is said anew. Their replicas go on with their votes;
-    /// what they lead is led from elsewhere as soon as there is a voter that is fit.
+    /// Sets which local shelves should not lead, until the next call. Their replicas keep voting, and transfer leadership as soon
+    /// as a fit voter exists.
     pub fn set_unfit_shelves(&self, unfit_shelves: Vec<ShelfId>) {
         self.node.peers.set_unfit_shelves(unfit_shelves);
     }
 
-    /// A shelf of this node cannot be used, or not now. Who waits for events of replicas on it gets those of others.
+    /// Marks a local shelf as unavailable, perhaps temporarily. Subscribers of its replicas switch to other replicas.
     pub fn shelf_is_away(&self, shelf: ShelfId) {
         self.node.replicas.shelf_is_away(shelf);
     }
 
-    /// A shelf of this node that had failed is in order again, and its replicas run.
+    /// Marks a failed local shelf as healthy again, with its replicas running.
     pub fn shelf_is_back(&self, shelf: ShelfId) {
         self.node.replicas.shelf_is_back(shelf);
     }
 
-    /// Has a good copy take the place of the piece that one replica of this node has for an entry. Returns once nobody can
-    /// meet the damage any more: it is replaced, or nothing refers to it.
+    /// Replaces a local replica's damaged piece with an intact copy. Returns once the piece is replaced or no longer referenced.
     ///
     /// # Errors
-    /// When no other replica in reach has a good copy, or it cannot be written.
+    /// No other reachable replica has an intact copy, or the write fails.
     pub async fn mend_piece(
         &self,
         replica: ReplicaId,
@@ -187,17 +186,17 @@ impl<C: Runtime> Replicator<C> {
 
 /// The replicas of this node.
 impl<C: Runtime> Replicator<C> {
-    /// Runs replicas of shelves of this node until [`Replicator::stop`], or until their shelf fails. Asks the other
-    /// nodes first what they saw from them, all in one, and waits [`crate::limits::ASK_SEEN_MS`] for an answer at most. Outcomes
-    /// come in the order of `starting`.
+    /// Runs local replicas until [`Replicator::stop`], or until their shelf fails. First asks the other nodes, in one batch, what
+    /// they saw from these replicas, and waits at most [`crate::limits::ASK_SEEN_MS`]. The results are in the order of
+    /// `starting`.
     pub async fn start_replicas(&self, starting: Vec<Starting>) -> Vec<Result<(), StartError>> {
         C::start_replicas(&self.node, starting).await
     }
 
-    /// [`Replicator::start_replicas`] of one.
+    /// [`Replicator::start_replicas`] for a single replica.
     ///
     /// # Errors
-    /// When the shelf cannot be read, or what is on it makes no replica, or less than others saw from it.
+    /// The shelf is unreadable, its data is not a valid replica, or the replica has less than other nodes saw from it.
     pub async fn start_replica(
         &self,
         store: ReplicaStore,
@@ -208,23 +207,23 @@ impl<C: Runtime> Replicator<C> {
         outcomes.into_iter().collect()
     }
 
-    /// Starts those replicas of a shelf anew that have stopped by themselves, such as over a body that could be read nowhere at
-    /// that moment, and those that could not be started the last time. The others of the shelf go on meanwhile.
+    /// Restarts a shelf's replicas that stopped by themselves, for example because a body was unreadable on all replicas, or that
+    /// failed to start last time. The shelf's other replicas keep running.
     pub async fn restart_stopped(&self, shelf: ShelfId) {
         C::restart_stopped(&self.node, shelf).await;
     }
 
-    /// Takes note of doubtful replicas of a shelf of this node, until [`Replicator::end_replica`].
+    /// Registers doubtful replicas of a local shelf, until [`Replicator::end_replica`].
     pub async fn keep_doubtful(&self, doubtful: Vec<Starting>) {
         self.node.replicas.keep_doubtful(doubtful).await;
     }
 
-    /// Ends a replica that its group has let go. Who waits for its events gets those of others.
+    /// Stops a replica that its group has removed. Its subscribers switch to other replicas.
     pub async fn end_replica(&self, id: ReplicaId) {
         self.node.replicas.end(id).await;
     }
 
-    /// Ends the replicas that run on a shelf which the cluster has removed.
+    /// Stops the replicas on a shelf that the cluster has removed.
     pub async fn end_replicas_on(&self, shelf: ShelfId) {
         for replica in self.node.replicas.all() {
             if replica.place().shelf == shelf {
@@ -233,8 +232,8 @@ impl<C: Runtime> Replicator<C> {
         }
     }
 
-    /// Starts looking after the logs of the replicas here, each of which keeps about `keep_bytes`
-    /// ([`crate::limits::LOG_KEEP_BYTES`]); ends with the last handle.
+    /// Starts trimming the local replicas' logs to about `keep_bytes` each ([`crate::limits::LOG_KEEP_BYTES`]). The task exits
+    /// when the last handle is dropped.
     pub fn tend_logs(&self, keep_bytes: u64) {
         self.node.replicas.tend_logs(keep_bytes);
     }
@@ -245,21 +244,21 @@ impl<C: Runtime> Replicator<C> {
         self.node.replicas.get(replica).is_some()
     }
 
-    /// What is known here of every replica that runs here.
+    /// The status of every running local replica.
     #[must_use]
     pub fn status(&self) -> Vec<ReplicaStatus> {
         let running = self.node.replicas.all();
         running.iter().map(|replica| replica.status()).collect()
     }
 
-    /// How far a replica of the group that runs here has applied its log; `None` where none does.
+    /// The group's highest applied index on this node, or `None` without a running local replica.
     #[must_use]
     pub fn applied(&self, group: GroupId) -> Option<Token> {
         let here = self.node.replicas.of_group(group).into_iter();
         here.map(|replica| replica.applied()).max()
     }
 
-    /// Waits until a replica of the group that runs here has applied more than `before`; for ever where none does. Cancel safe.
+    /// Waits until a local replica of the group has applied more than `before`. Never returns if none runs here. Cancel safe.
     pub async fn applied_beyond(&self, group: GroupId, before: Option<Token>) {
         match self.node.replicas.furthest_first(group).first() {
             Some(replica) => {
@@ -271,44 +270,45 @@ impl<C: Runtime> Replicator<C> {
     }
 }
 
-/// Who belongs to the groups, as the cluster's directory says.
+/// Group membership, as defined by the cluster directory.
 impl<C: Runtime> Replicator<C> {
-    /// Gives the groups whose first voter runs here their founding members, and takes their learners in. Does nothing
-    /// for groups that have members already.
+    /// Bootstraps the groups whose first voter runs here: sets their initial members and adds their learners. Skips groups that
+    /// already have members.
     ///
     /// # Errors
-    /// What a group says that cannot take its members; the others go on.
+    /// The error of a group that rejected its members. The other groups are still bootstrapped.
     pub async fn found(&self) -> Result<(), String> {
         self.node.replicas.found().await
     }
 
-    /// Takes note of where replicas ought to be, for groups that have none here, and of those that are given up: from now on
-    /// neither their votes nor what they lead is heard here.
+    /// Records the planned locations of replicas, for groups without a local one, and the retired replicas. From then on this
+    /// node ignores votes and leader messages from retired replicas.
     pub fn set_placement(&self, groups: Vec<GroupPlan>, given_up: GivenUp) {
         self.node.replicas.plans.replace(groups);
         self.node.replicas.retired.learn(given_up);
     }
 
-    /// Whether a directory that last went on from one replica at this time is the newest that is known here. What one says that
-    /// was left behind must not be acted upon.
+    /// Whether a directory last recovered at this time is the newest one known here. Data from a superseded directory must not be
+    /// acted on.
     #[must_use]
     pub fn is_newest_directory(&self, recovered_ms: u64) -> bool {
         self.node.replicas.retired.is_newest_directory(recovered_ms)
     }
 
-    /// Asks the other nodes whether replicas that run here were given up while this node could not hear of it, and ends those for
-    /// good. To be called again and again; takes as long as a node takes that is silent and not yet known to be dead.
+    /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those permanently.
+    /// Call it periodically. It waits for any silent node that is not yet known to be dead.
     pub async fn end_given_up(&self) {
         self.node.replicas.end_retired().await;
     }
 
-    /// Does the next step towards `wanted`, which has voters, if the group is led from here. To be called again until it says
-    /// [`Mending::Done`]. May take some seconds; a step that is given up on may still be done.
+    /// Takes the next step towards `wanted` if this node leads the group. `wanted` must have voters. Call it until it returns
+    /// [`Mending::Done`]. It may take a few seconds, and a step that timed out may still take effect.
     ///
-    /// Voters change only if `is_current` says that the directory still wants it. It must begin to read when it is first polled.
+    /// Voters change only if `is_current` confirms that the directory still wants the change. `is_current` must start its read
+    /// when it is first polled.
     ///
     /// # Errors
-    /// When the step is not done.
+    /// The step failed.
     pub async fn mend_members(
         &self,
         group: GroupId,
@@ -318,10 +318,10 @@ impl<C: Runtime> Replicator<C> {
         self.node.groups.mend_members(group, wanted, is_current).await
     }
 
-    /// The same while two replicas gain or lose their votes. To be called again until it says [`Mending::Voting`].
+    /// Like `mend_members`, while two replicas are promoted or demoted. Call it until it returns [`Mending::Voting`].
     ///
     /// # Errors
-    /// When the step is not done.
+    /// The step failed.
     pub async fn change_votes(
         &self,
         group: GroupId,
@@ -331,7 +331,7 @@ impl<C: Runtime> Replicator<C> {
         self.node.groups.change_votes(group, wanted, is_current).await
     }
 
-    /// The members that have nearly all the log of a group that is led from here.
+    /// The members of a locally led group that have nearly the whole log.
     #[must_use]
     pub fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
         self.node.groups.caught_up(group)
@@ -340,41 +340,41 @@ impl<C: Runtime> Replicator<C> {
     /// Makes a replica the only member of a new group. Does nothing if it has a log or a vote already.
     ///
     /// # Errors
-    /// When it does not run.
+    /// The replica is not running.
     pub async fn found_alone(&self, replica: ReplicaId) -> Result<(), String> {
-        let founder = self.node.replicas.get(replica).ok_or("it does not run")?;
+        let founder = self.node.replicas.get(replica).ok_or("the replica is not running")?;
         founder.initialize(vec![(replica, founder.place())]).await
     }
 
-    /// Compares the replicas of a group that is led from here; `None` for one that is not.
+    /// Compares the replicas of a group. Returns `None` if this node does not lead it.
     ///
     /// # Errors
-    /// When the group does not take the entry at which they are compared.
+    /// The group did not accept the comparison entry.
     pub async fn compare(&self, group: GroupId) -> Result<Option<Comparison>, String> {
         self.node.groups.compare(group).await
     }
 }
 
-/// Groups that go on without most of their replicas.
+/// Recovery after quorum loss.
 impl<C: Runtime> Replicator<C> {
-    /// Whether a majority of a group that this node has a replica of answers, doubtful replicas not counted.
+    /// Whether a majority answers in a group with a local replica. Doubtful replicas do not count.
     pub async fn has_majority(&self, group: GroupId) -> bool {
         self.node.groups.has_majority(group).await
     }
 
-    /// The replica of a group that has most of what is left of it. Looks for some seconds, in which a majority may answer after
-    /// all. Changes nothing.
+    /// Finds the group's most complete remaining replica. Polls for a few seconds in case a majority answers after all. Changes
+    /// nothing.
     ///
     /// # Errors
-    /// When a majority answers, or another node has that replica.
+    /// A majority answers, or that replica is on another node.
     pub async fn survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
         self.node.groups.survivor(group).await
     }
 
-    /// Makes a survivor the only member of its group, which it leads from then on.
+    /// Makes a survivor the only member and the leader of its group.
     ///
     /// # Errors
-    /// When its shelf fails, or it does not start again.
+    /// Its shelf fails, or it does not restart.
     pub async fn go_on_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
         C::go_on_alone(&self.node, survivor).await
     }
@@ -382,22 +382,22 @@ impl<C: Runtime> Replicator<C> {
 
 /// Levels.
 impl<C: Runtime> Replicator<C> {
-    /// Has a group that is led from here take up the next level, if it is below `allowed`, which is the cluster's. Returns the
-    /// group's level then; `None` when the group is led from elsewhere.
+    /// Raises a group's level by one if it is below `allowed`, the cluster's level. Returns the resulting level, or `None` if
+    /// this node does not lead the group.
     ///
     /// # Errors
-    /// What stands in the way. The group goes on at its level, and trying again later may help.
+    /// The reason for the failure. The group keeps its level, and a later retry may succeed.
     pub async fn take_up_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
         self.node.groups.take_up_level(group, allowed).await
     }
 
-    /// Takes note of a level that the cluster is at.
+    /// Records a level that the cluster has reached.
     pub fn hear_of_level(&self, mark: &LevelMark) {
         self.node.replicas.levels.meets_unknown(mark);
     }
 
-    /// Waits until this node meets a level that its program does not know: the cluster is at it, or something of it was sent here
-    /// or is on a shelf. The node takes none of it, and needs a later program. Cancel safe.
+    /// Waits until this node encounters a level that its version does not support: as the cluster's level, in a message, or on a
+    /// shelf. The node rejects such data and needs an upgrade. Cancel safe.
     pub async fn met_newer_level(&self) -> LevelMark {
         self.node.replicas.levels.met_unknown().await
     }
@@ -405,7 +405,7 @@ impl<C: Runtime> Replicator<C> {
 
 /// Backups.
 impl Replicator<TokioTypes> {
-    /// The member of a group on this node that is the first to archive it; `None` if none runs here.
+    /// The local member that is first in the group's archiving order. `None` if none runs here.
     #[must_use]
     pub fn tap(&self, group: GroupId) -> Option<Tap> {
         self.taps(group).into_iter().next()
@@ -440,19 +440,19 @@ impl Replicator<TokioTypes> {
         order.into_iter().enumerate().filter_map(tap).collect()
     }
 
-    /// Has a group take an entry that changes nothing, so that its state gets a new position. Returns whether it has.
+    /// Commits a no-op entry to advance the group's position. Returns whether it succeeded.
     pub async fn propose_nothing(&self, group: GroupId, within: Duration) -> bool {
         self.node.requests.propose_nothing(group, within).await
     }
 
-    /// Has the replicas here keep their whole logs until [`Replicator::hold_logs`] is called, within the same bound. A node
-    /// that starts does not know yet what a backup needs.
+    /// Makes local replicas retain their whole logs until [`Replicator::hold_logs`] is called, within the same limit. A starting
+    /// node does not yet know what the backup needs.
     pub fn hold_all_logs(&self) {
         self.node.replicas.holds.hold_all();
     }
 
-    /// Says how far each group is archived. Until this is said anew, its replicas here keep the log after that entry, within the
-    /// bound [`crate::limits::LOG_HELD_FACTOR`]. A shelf that fills up does not wait for groups whose archive is `late`.
+    /// Sets how far each group is archived. Until the next call, local replicas retain the log after that entry, within the limit
+    /// [`crate::limits::LOG_HELD_FACTOR`]. A shelf that is filling up does not wait for groups whose archive is `late`.
     pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
         self.node.replicas.holds.set_archived(archived, late);
     }

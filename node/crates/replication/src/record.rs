@@ -1,9 +1,9 @@
-//! How votes, log ids, memberships and entries are stored and sent: our own versioned records, never openraft's form
+//! The encoding of votes, log ids, memberships and entries. It uses Holdfast's own versioned records, never openraft's encoding
 //! (DESIGN D21). The same bytes go to the shelf and over the wire.
 //!
 //! Invariants
-//! - Every record begins with its version byte. What this program does not know is an error, never a guess.
-//! - Numbered fields: a newer program may add some, an older one skips them.
+//! - Every record begins with its version byte. An unknown version or variant is an error and is never guessed at.
+//! - Fields are numbered. A newer version may add fields, and an older one skips them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,26 +16,26 @@ use crate::types::{
     CommandKind, Entry, LeaderId, LogCommand, LogId, Membership, ReplicaPlace, RequestId, StoredMembership, Vote,
 };
 
-/// The version that this program writes; it reads this one and none before it.
+/// The record version that this program writes, and the only one that it reads.
 const VERSION: u8 = 1;
 
 /// Why a record cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
-    /// A later program wrote it.
+    /// A later version wrote it.
     #[error("{what} record is of a form that this program does not know yet: {cause}")]
     Newer {
-        /// What was to be read.
+        /// The kind of record.
         what: &'static str,
-        /// What is not known.
+        /// The unsupported version or variant.
         cause: String,
     },
-    /// The bytes do not say what they should.
+    /// The record is corrupt.
     #[error("{what} record cannot be read: {cause}")]
     Malformed {
-        /// What was to be read.
+        /// The kind of record.
         what: &'static str,
-        /// Where it went wrong.
+        /// The decoding error.
         cause: String,
     },
 }
@@ -55,19 +55,19 @@ impl From<RecordError> for std::io::Error {
     }
 }
 
-/// A value that has a record.
+/// A value that can be encoded as a record.
 pub(crate) trait Record: Sized {
-    /// The record.
+    /// Encodes the value.
     fn to_record(&self) -> Bytes;
 
-    /// The value of a record.
+    /// Decodes a record.
     ///
     /// # Errors
     /// When its version is unknown or its bytes are not a record.
     fn from_record(record: &Bytes) -> Result<Self, RecordError>;
 }
 
-/// What most rows take at most.
+/// Initial buffer capacity, enough for most rows.
 const ROW_BYTES: usize = 256;
 
 /// Writes the version byte and `row`, then `rest` as it is.
@@ -75,12 +75,12 @@ pub(crate) fn seal<T: Encode<()>>(row: &T, rest: &[u8]) -> Bytes {
     seal_parts(row, &[rest])
 }
 
-/// As [`seal`], with a rest in parts, which are copied once: some hold megabytes.
+/// Like [`seal`], with the rest in parts. Each part is copied only once, because some hold megabytes.
 pub(crate) fn seal_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
     let rest_len: usize = parts.iter().map(|part| part.len()).sum();
     let mut bytes = Vec::with_capacity(ROW_BYTES + rest_len);
     bytes.push(VERSION);
-    // A vector takes every byte that it is given.
+    // Writing to a vector cannot fail.
     minicbor::encode(row, &mut bytes).unwrap_or_else(|error| match error {
         error if error.is_message() => unreachable!("our rows always encode: {error}"),
         _ => unreachable!("a vector does not fail"),
@@ -92,7 +92,7 @@ pub(crate) fn seal_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
     Bytes::from(bytes)
 }
 
-/// Reads what [`seal`] wrote: the row, and what followed it.
+/// Decodes the output of [`seal`]. Returns the row and the bytes after it.
 pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, record: &Bytes) -> Result<(T, Bytes), RecordError> {
     let body = match record.split_first() {
         Some((&VERSION, body)) => body,
@@ -310,7 +310,7 @@ impl Record for StoredMembership {
     }
 }
 
-/// The record of an entry is its head: everything but the blob, which has a place of its own.
+/// An entry's record is its head: everything except the blob, which is stored separately.
 impl Record for Entry {
     fn to_record(&self) -> Bytes {
         let log_id = LogIdRow::from(&self.log_id);

@@ -1,6 +1,6 @@
-//! The runtimes that groups run on. Generic code is compiled in every crate that calls it, and openraft takes the compiler long.
-//! So what starts it and what answers other nodes is called through functions that are not generic: it is compiled here, once for
-//! each runtime.
+//! The runtimes that groups run on. Generic code is compiled in every crate that calls it, and openraft is slow to compile. The
+//! code that starts openraft and answers other nodes is therefore called through non-generic functions, and compiled here once
+//! per runtime.
 
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
@@ -13,7 +13,7 @@ use crate::replicas::{StartError, Starting};
 use crate::simulation::SimTypes;
 use crate::types::{GroupTypes, TokioTypes};
 
-/// See the module.
+/// Non-generic entry points into openraft for one runtime.
 pub trait Runtime: GroupTypes {
     /// Answers one frame of `from`.
     fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes>;
@@ -30,7 +30,7 @@ pub trait Runtime: GroupTypes {
 
 macro_rules! compile_for {
     ($types:ty) => {
-        // Inlined elsewhere, they would take their generic code with them.
+        // Inlining these into other crates would compile their generic code there.
         impl Runtime for $types {
             #[inline(never)]
             fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes> {

@@ -1,6 +1,6 @@
 //! Groups on a deterministic runtime: one thread, virtual time, everything random drawn from one seed (DESIGN 8.2).
 //!
-//! What a simulator needs to run [`crate::Replicator`] on it without naming openraft.
+//! Lets a simulator run [`crate::Replicator`] on it without depending on openraft.
 
 use std::future::Future;
 use std::time::Duration;
@@ -24,15 +24,15 @@ openraft::declare_raft_types!(
         AsyncRuntime = SimRuntime,
 );
 
-/// Runs `future` to its end; the same seed gives the same run.
+/// Runs `future` to completion. The same seed gives the same run.
 ///
 /// # Panics
-/// When everything waits for something that nothing will bring about.
+/// On deadlock: all tasks are waiting and nothing can wake them.
 pub fn run<T>(seed: u64, future: impl Future<Output = T>) -> T {
     SimRuntime::with_seed(seed).block_on(future)
 }
 
-/// Runs `future` beside the others, whether or not anybody waits for it.
+/// Spawns `future` as a detached task.
 pub fn spawn(future: impl Future<Output = ()> + Send + 'static) {
     drop(SimTypes::spawn(future));
 }
@@ -53,18 +53,18 @@ pub fn elapsed() -> Duration {
     SimTypes::now().elapsed_since_start()
 }
 
-/// What safety hangs on an answer to: a simulator that has such questions go unanswered takes the rule out that asks them.
+/// Requests whose answers safety depends on. A simulator drops them to disable the corresponding safety rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Question {
-    /// What others saw of a replica that starts.
+    /// What other nodes saw from a starting replica.
     Seen,
-    /// What the state of a replica comes to.
+    /// The digest of a replica's state.
     Digest,
-    /// Whether a shelf may get what is of a level.
+    /// Whether a shelf may receive data of a level.
     Admit,
 }
 
-/// What a request between nodes asks, if it is one of these.
+/// Classifies a request between nodes, if it is one of these.
 #[must_use]
 pub fn question(request: &Bytes) -> Option<Question> {
     match rpc::read_request(request).ok()?.0 {
@@ -75,13 +75,13 @@ pub fn question(request: &Bytes) -> Option<Question> {
     }
 }
 
-/// The answer that a node gives to [`Question::Admit`] when it may.
+/// The positive reply to [`Question::Admit`].
 #[must_use]
 pub fn admitted() -> Bytes {
     rpc::write_reply(&ReplyRow::Done, &[])
 }
 
-/// The group that a request is for, if it is for whoever answers for the group, and not for one of its replicas.
+/// The target group of a request that is addressed to a group and not to one replica.
 #[must_use]
 pub fn group(request: &Bytes) -> Option<GroupId> {
     match rpc::read_request(request).ok()?.0 {
@@ -94,7 +94,7 @@ pub fn group(request: &Bytes) -> Option<GroupId> {
     }
 }
 
-/// A request in a form that only later programs know.
+/// Rewrites a request into a format that only later versions support.
 #[must_use]
 pub fn in_later_form(request: &Bytes) -> Bytes {
     let mut frame = request.to_vec();

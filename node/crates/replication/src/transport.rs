@@ -1,8 +1,8 @@
-//! What replication asks of a network between nodes.
+//! The interface that replication needs from the network between nodes.
 //!
 //! Invariants of every transport
-//! - A reply comes from the node that was called, and `from` is the node that called: identities are proved, not said.
-//! - A call ends within its time: with the reply, or with an error that leaves open whether the request arrived.
+//! - A reply comes from the node that was called, and `from` is the calling node. Both identities are authenticated.
+//! - A call ends within its timeout, with the reply or with an error that may leave open whether the request arrived.
 //! - Frames of a more urgent class never wait behind those of a less urgent one.
 
 use std::time::Duration;
@@ -20,7 +20,7 @@ pub enum Class {
     Bulk,
     /// Log entries, proposals and queries.
     Log,
-    /// Votes, hand-over and ReadIndex: small, and everybody waits for them.
+    /// Votes, leadership transfers and ReadIndex. They are small and latency critical.
     Vote,
 }
 
@@ -37,7 +37,7 @@ pub enum TransportError {
 
 /// Calls other nodes.
 pub trait Transport: Send + Sync + 'static {
-    /// Sends a request and waits for its reply. Dropping the future does not take the request back.
+    /// Sends a request and waits for its reply. Dropping the future does not cancel the request.
     fn call(
         &self,
         to: NodeId,
@@ -49,7 +49,8 @@ pub trait Transport: Send + Sync + 'static {
 
 /// The network as replicas see it.
 pub(crate) trait ReplicaTransport: Transport {
-    /// As [`Transport::call`], for AppendEntries. The request may share a frame with others, and may then be sent once more, with its time anew.
+    /// Like [`Transport::call`], for AppendEntries. The request may share a frame with others, and may then be resent once with a
+    /// fresh timeout.
     fn append(
         &self,
         to: ReplicaPlace,
@@ -61,6 +62,6 @@ pub(crate) trait ReplicaTransport: Transport {
 
 /// Answers other nodes. The transport calls it for every request that arrives.
 pub trait Handler: Send + Sync + 'static {
-    /// Answers one request of `from`. Never fails: what cannot be answered is refused in the reply.
+    /// Answers one request from `from`. Never fails: an invalid request gets a refusal as its reply.
     fn handle(&self, from: NodeId, request: Bytes) -> BoxFuture<'_, Bytes>;
 }

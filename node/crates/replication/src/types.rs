@@ -1,8 +1,8 @@
-//! The types that openraft is set up with: what a log entry carries and what applying it answers.
+//! The openraft type configuration: the contents of log entries and the results of applying them.
 //!
 //! Invariants
-//! - A Raft node is a replica: [`ReplicaId`] is given once, so an id that lost its log never runs again (DESIGN D2).
-//! - A blob travels beside its entry. `blob_len` says that an entry has one, also where the bytes were taken off.
+//! - A Raft node is a replica. A [`ReplicaId`] is never reused, so an id that lost its log never runs again (DESIGN D2).
+//! - A blob is sent beside its entry. `blob_len` shows that an entry has one, even if the bytes are detached.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -14,10 +14,10 @@ use openraft::impls::leader_id_adv::LeaderId as AdvLeaderId;
 use openraft::{AsyncRuntime, EntryPayload, RaftTypeConfig};
 pub(crate) use placement::ReplicaPlace;
 
-/// One start of a front node's process, as far as a group cares: requests of an older one no longer count (DESIGN D5).
+/// Identifies one run of a front node's process. A group rejects requests from older runs (DESIGN D5).
 ///
-/// Ordered: `started_ms` is the clock at the start, or one more than the incarnation that the group knew, whichever is
-/// later; `random` tells two starts apart that saw the same clock.
+/// Incarnations are ordered. `started_ms` is the clock at start-up, or one more than the incarnation that the group knew,
+/// whichever is later. `random` distinguishes two runs with the same clock value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct Incarnation {
     /// Milliseconds since 1970, or later.
@@ -28,40 +28,40 @@ pub struct Incarnation {
     pub random: u64,
 }
 
-/// Names one request for ever, so that it takes effect once however often it is proposed.
+/// The permanent id of a request. It makes the request take effect once, however often it is proposed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode)]
 pub struct RequestId {
-    /// The front node that asks.
+    /// The requesting front node.
     #[n(0)]
     pub node: NodeId,
-    /// Which start of it.
+    /// The run of that node.
     #[n(1)]
     pub incarnation: Incarnation,
     /// Counts the requests of this incarnation to this group, from 1.
     #[n(2)]
     pub counter: u64,
-    /// Every request below this counter has its answer: their replies need not be kept, and they never come again.
+    /// Every request below this counter is answered and will not be retried, so its reply can be deleted.
     #[n(3)]
     pub acked_below: u64,
 }
 
-/// What a command is to replication.
+/// How replication handles a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum CommandKind {
-    /// The payload is for the state machine above.
+    /// The payload is for the application's state machine.
     #[n(0)]
     App,
-    /// The front node's session begins anew with the incarnation of the request; older ones are closed.
+    /// Restarts the front node's session with the request's incarnation, and closes older ones.
     #[n(1)]
     OpenSession,
-    /// The request takes no effect from here on, unless it has taken it already.
+    /// Prevents the request from taking effect, unless it already has.
     #[n(2)]
     Cancel,
-    /// Every replica takes the digest of its state as it is here (DESIGN D14).
+    /// Every replica computes the digest of its state at this entry (DESIGN D14).
     #[n(3)]
     Check,
-    /// The group takes up the level that the payload has.
+    /// Raises the group to the level in the payload.
     #[n(4)]
     Level,
 }
@@ -69,9 +69,9 @@ pub enum CommandKind {
 /// The data of a normal log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogCommand {
-    /// What it is.
+    /// The kind of command.
     pub kind: CommandKind,
-    /// Who asked, once.
+    /// The request id, for deduplication.
     pub request: RequestId,
     /// The leader's clock when it proposed, in milliseconds since 1970.
     pub log_time_ms: u64,
@@ -79,12 +79,12 @@ pub struct LogCommand {
     pub payload: Bytes,
     /// Length of the piece record that belongs to this entry, if one does.
     pub blob_len: Option<u32>,
-    /// That record, unless it was taken off.
+    /// That record, unless it is detached.
     pub blob: Option<Bytes>,
 }
 
 impl LogCommand {
-    /// A command that has nothing for the state machine above. The leader stamps it.
+    /// A command without a payload. The leader sets its log time.
     pub(crate) fn bare(kind: CommandKind, request: RequestId) -> Self {
         Self {
             kind,
@@ -104,23 +104,23 @@ impl fmt::Display for LogCommand {
     }
 }
 
-/// What applying an entry answers to whoever proposed it.
+/// The result of applying an entry, returned to its proposer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RequestOutcome {
     /// The entry was not a command.
     Nothing,
-    /// The request took effect at `index`, once; the same again when it comes again.
+    /// The request took effect once, at `index`. A retry gets the same outcome.
     Reply {
-        /// The entry that took effect, whose blob counts.
+        /// The entry that took effect. Its blob is the one that is stored.
         index: LogIndex,
-        /// What the state machine answered.
+        /// The state machine's reply.
         reply: Bytes,
     },
-    /// Without effect, now and later: the request was cancelled.
+    /// The request was cancelled and will never take effect.
     Cancelled,
-    /// Without effect, now and later: the request is older than what its session still keeps, or its session is closed.
+    /// The request is older than its session's retained outcomes, or its session is closed. It has no effect now or later.
     Stale,
-    /// Without effect so far: the session has to be opened first. Names the incarnation that the group knows.
+    /// No effect yet: the session must be opened first. Holds the incarnation that the group knows.
     NoSession(Option<Incarnation>),
 }
 
@@ -138,16 +138,16 @@ impl fmt::Display for RequestOutcome {
 
 /// Term and candidate: openraft lets several candidates win in one term, ordered by id.
 pub(crate) type LeaderId = AdvLeaderId<u64, ReplicaId>;
-/// A vote of ours.
+/// A Raft vote.
 pub(crate) type Vote = openraft::Vote<LeaderId>;
-/// A position in a raft log together with who wrote it.
+/// A Raft log position and the leader that wrote it.
 pub(crate) type LogId = openraft::LogId<LeaderId>;
 /// Voters and learners, maybe joint.
 pub(crate) type Membership = openraft::Membership<ReplicaId, ReplicaPlace>;
 /// Voters and learners with the entry that set them.
 pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, ReplicaId, ReplicaPlace>;
 
-/// Where a replica votes.
+/// The configurations, old and new, in which a replica votes.
 pub(crate) fn votes_of(membership: &Membership, replica: &ReplicaId) -> Votes {
     let configs = membership.get_joint_config();
     let votes_in = |config: Option<&BTreeSet<ReplicaId>>| config.is_some_and(|voters| voters.contains(replica));
@@ -162,7 +162,7 @@ pub(crate) type Payload = EntryPayload<LogCommand, ReplicaId, ReplicaPlace>;
 /// An entry.
 pub(crate) type Entry = openraft::Entry<LeaderId, Payload>;
 
-/// openraft set up our way, on any runtime: tokio in the product, virtual time in the simulator.
+/// Holdfast's openraft configuration on any runtime: tokio in production, virtual time in the simulator.
 pub trait GroupTypes:
     RaftTypeConfig<
         D = LogCommand,

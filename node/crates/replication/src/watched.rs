@@ -1,13 +1,13 @@
-//! A value that tasks wait on. As tokio's `watch`, but who waits is woken in the order of waiting: tokio wakes in an order
-//! that it draws by lot, and a simulation has to be the same each time.
+//! A value that tasks can wait on, like tokio's `watch`, but waiters wake in FIFO order. tokio wakes them in random order, and a
+//! simulation must be deterministic.
 //!
-//! Invariant: nobody waits for a change that happened after it began to look.
+//! Invariant: a waiter never misses a change made after it started to check.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 
-/// See the module.
+/// A value with deterministic change notification.
 #[derive(Debug, Default)]
 pub(crate) struct Watched<T> {
     value: Mutex<T>,
@@ -22,7 +22,7 @@ impl<T> Watched<T> {
         }
     }
 
-    /// What it is now. Not to be held for long, and not across a wait.
+    /// Locks the current value. Hold the guard briefly, and never across an await.
     pub(crate) fn borrow(&self) -> MutexGuard<'_, T> {
         self.value.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -32,7 +32,7 @@ impl<T> Watched<T> {
         self.changed.notify_waiters();
     }
 
-    /// Wakes who waits if `modify` says that it changed something, and returns what it says.
+    /// Runs `modify` and wakes the waiters if it returns true. Returns its result.
     pub(crate) fn modify(&self, modify: impl FnOnce(&mut T) -> bool) -> bool {
         let has_changed = modify(&mut self.borrow());
         if has_changed {
@@ -41,7 +41,7 @@ impl<T> Watched<T> {
         has_changed
     }
 
-    /// Waits until the value is as wanted. Cancel safe.
+    /// Waits until `is_wanted` holds for the value. Cancel safe.
     pub(crate) async fn wait_for(&self, is_wanted: impl Fn(&T) -> bool) {
         loop {
             let mut changed = std::pin::pin!(self.changed.notified());

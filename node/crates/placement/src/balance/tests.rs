@@ -76,7 +76,7 @@ impl Cluster {
 
     /// Puts each mail group on random shelves in three racks.
     fn scatter(&mut self, groups: u32) {
-        // The founding tries every shelf as the first, so it gets only one of each node.
+        // Bootstrap tries every shelf as the first, so pass it only one shelf per node.
         let all = self.spots.clone();
         self.spots.dedup_by_key(|spot| spot.node);
         self.found(0);
@@ -127,7 +127,7 @@ impl Cluster {
         self.rebalance = self.rebalance.steered(steer, WALL_MS);
     }
 
-    /// Asks a planner, and enters its decisions.
+    /// Runs the planner and applies its decisions.
     fn turn(&mut self, planner: &mut Planner, now: Duration) -> Vec<Move> {
         planner.follow(self.rebalance, now);
         let Decisions { moves, steer, .. } = planner.plan(&self.situation(), now, WALL_MS);
@@ -151,7 +151,7 @@ impl Cluster {
         self.turn(&mut Planner::new(AFTER, START), START)
     }
 
-    /// Completes the move of a group, and checks that the group is as safe.
+    /// Completes a group's move and checks that the group is no less safe.
     fn arrive(&mut self, group: GroupId) {
         let before = self.worst_losses(group);
         let rows = self.groups.get_mut(&group).unwrap();
@@ -166,7 +166,7 @@ impl Cluster {
         );
     }
 
-    /// How many voters of a group one node can take with it, and one rack.
+    /// The most voters that a group loses when one node fails, and when one rack fails.
     fn worst_losses(&self, group: GroupId) -> [usize; 2] {
         let voters = self.groups[&group]
             .iter()
@@ -185,7 +185,7 @@ impl Cluster {
         ]
     }
 
-    /// Runs a rebalance to its end. Moves arrive in any order, and the leader changes after each.
+    /// Runs a rebalance to completion. Moves finish in any order, and the leader changes after each.
     fn run(&mut self, pace: Pace) -> Vec<Move> {
         self.steer(Steer::Start(Some(pace)));
         let (mut all, mut moving) = (Vec::new(), Vec::new());

@@ -56,7 +56,7 @@ fn a_shelf_that_fills_up_loses_one_replica_at_a_time() {
     assert_eq!((plan.moves.len(), plan.homeless.len()), (1, 0));
     let found = plan.moves[0];
     assert_eq!((found.why, found.to), (Why::Filling, shelf_id(0, 1)));
-    // It is on its way.
+    // The move is in progress.
     world.groups.get_mut(&found.from.group).unwrap().push(Assignment {
         replica: ReplicaId(999),
         succeeds: Some(found.from.replica),
@@ -212,7 +212,7 @@ fn a_voter_of_the_system_group_may_move_beside_a_learner() {
 }
 
 proptest! {
-    /// Whatever becomes of shelves, replicas come to rest, every group has as many as before, and no two voters meet on a node.
+    /// Whatever happens to shelves, moves terminate, every group keeps its replica count, and no two voters share a node.
     #[test]
     fn replicas_come_to_rest(
         shelves in prop::collection::vec(1_u8..4, 3..7),

@@ -1,4 +1,4 @@
-//! The ids of retired replicas that have no row any more. A disk that comes back after years may still hold one of them.
+//! The ids of retired replicas whose rows were deleted. A disk that returns after years may still hold one of them.
 
 use std::collections::BTreeMap;
 
@@ -13,20 +13,20 @@ use crate::succession::{LocalStep, OnShelf};
 pub struct Gone(#[n(0)] BTreeMap<u64, u64>);
 
 impl Gone {
-    /// Whether it has no id.
+    /// Whether the set is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Whether it has this id.
+    /// Whether the set contains this id.
     #[must_use]
     pub fn contains(&self, replica: ReplicaId) -> bool {
         let before = self.0.range(..=replica.0).next_back();
         before.is_some_and(|(_, last)| replica.0 <= *last)
     }
 
-    /// The last id of each run, by its first one.
+    /// Maps the first id of each run to its last id.
     #[must_use]
     pub fn runs(&self) -> &BTreeMap<u64, u64> {
         &self.0
@@ -43,7 +43,7 @@ impl Gone {
         self.0.insert(first, last);
     }
 
-    /// What the node of a shelf has to do about those that it still holds.
+    /// The cleanup steps for replicas in this set that a shelf still holds.
     pub fn local_steps(&self, on_shelf: &[OnShelf]) -> impl Iterator<Item = LocalStep> {
         let left = on_shelf.iter().filter(|found| self.contains(found.replica));
         left.map(|found| match found.retired {

@@ -1,6 +1,6 @@
-//! How many groups a cluster has, and how many voters each of them. `docs/developer/seats.md` has the states and invariants.
+//! The number of groups in a cluster and of voters per group. `docs/developer/seats.md` has the states and invariants.
 //!
-//! The types here are stored and sent, so their numbers never change.
+//! These types are stored and sent, so their CBOR indices never change.
 
 mod gone;
 mod plan;
@@ -19,7 +19,7 @@ pub use self::step::{SeatStep, Seating};
 use crate::assignment::{Assignment, Groups, Members};
 use crate::succession::holders;
 
-/// What an administrator has asked for. A number that is missing stays as it is.
+/// The counts that an administrator has requested. `None` leaves a count unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct SeatGoal {
     /// Voters of each mail group.
@@ -34,7 +34,7 @@ pub struct SeatGoal {
 }
 
 impl SeatGoal {
-    /// This goal, with the numbers that it lacks from `before`.
+    /// Fills this goal's missing counts from `before`.
     #[must_use]
     pub fn or(self, before: Self) -> Self {
         Self {
@@ -67,7 +67,7 @@ pub struct Seats {
 }
 
 impl Seats {
-    /// Whether nobody has ever set a goal.
+    /// Whether no goal has ever been set.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
@@ -77,15 +77,15 @@ impl Seats {
 /// Marks the two replicas of a group that are gaining or losing their votes. Only the group knows whether they vote now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct VoteChange {
-    /// Tells this change from earlier ones of the group.
+    /// Distinguishes this change from the group's earlier ones.
     #[n(0)]
     pub number: u64,
-    /// No leader may begin the joint change any more.
+    /// The change is cancelled: no leader may start the joint configuration any more.
     #[n(1)]
     pub is_called_off: bool,
 }
 
-/// What the leader of a group needs to carry out a [`VoteChange`].
+/// The data that a group's leader needs to execute a [`VoteChange`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WantedVotes {
     /// The change.
@@ -105,7 +105,7 @@ pub fn wanted_votes(rows: &[Assignment], group: GroupId) -> Option<WantedVotes> 
     })
 }
 
-/// The seats of a group that have a vote, those of lost replicas included.
+/// The number of voting seats in a group, including those of lost replicas.
 #[must_use]
 pub fn voter_count(rows: &[Assignment], group: GroupId) -> usize {
     holders(rows, group).filter(|row| row.votes).count()

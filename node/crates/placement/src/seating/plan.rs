@@ -1,8 +1,8 @@
-//! Works out the next steps from the goal and the rows. It stores no list of steps, so any node can go on with them.
+//! Derives the next steps from the goal and the rows. No list of steps is stored, so any node can continue.
 //!
 //! Invariants
 //! - A group repairs lost voters before it gains any.
-//! - A group waits for a shelf that is away or on probation, and takes no less safe one in its place.
+//! - A group waits for a shelf that is unavailable or on probation, and does not substitute a less safe one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -19,7 +19,7 @@ use crate::situation::{Condition, Situation};
 use crate::spots::{Shared, Spot, price};
 use crate::succession::{holders, is_in_motion, is_whole};
 
-/// The node that leads the system group asks its planner. Times are as for [`crate::Planner`].
+/// Plans seat changes on the leader of the system group. Times are as for [`crate::Planner`].
 #[derive(Default)]
 pub struct SeatPlanner {
     forming_since: BTreeMap<GroupId, Duration>,
@@ -27,7 +27,7 @@ pub struct SeatPlanner {
     rest: Option<Rest>,
 }
 
-/// The last plan was empty. The planner does not plan again for a while, unless the cluster changes.
+/// Recorded after an empty plan. The planner skips planning for a while, unless the cluster changes.
 struct Rest {
     until: Duration,
     shelves: BTreeMap<ShelfId, Condition>,
@@ -45,7 +45,7 @@ impl Rest {
 }
 
 impl SeatPlanner {
-    /// Takes note of [`crate::Planner::long_away`].
+    /// Records the result of [`crate::Planner::long_away`].
     pub fn note_long_away(&mut self, shelves: BTreeSet<ShelfId>) {
         if self.long_away != shelves {
             (self.long_away, self.rest) = (shelves, None);
@@ -121,7 +121,7 @@ impl Situation<'_> {
     }
 }
 
-/// The planner of moves counts recent losses by their rows, so those stay for a while.
+/// The move planner counts recent losses by their rows, so those rows are retained for a while.
 fn may_forget(group: GroupId, rows: &[Assignment], wall_ms: u64) -> bool {
     let mut losses = rows.iter().filter_map(|row| row.lost_ms);
     rows.iter().any(|row| row.retired)
@@ -129,11 +129,11 @@ fn may_forget(group: GroupId, rows: &[Assignment], wall_ms: u64) -> bool {
         && is_whole(rows, group)
 }
 
-/// A shelf, with the replicas that this plan has given it or taken from it so far.
+/// A shelf, with replica counts that include this plan's changes so far.
 struct Shelf<'a> {
     spot: &'a Spot,
     condition: Condition,
-    /// Its replicas move to other shelves: it is drained, or has been away for long.
+    /// Its replicas move to other shelves because it is drained or has long been unavailable.
     is_vacated: bool,
     replicas: u64,
     arriving: usize,
@@ -218,7 +218,7 @@ impl<'a> Shelves<'a> {
         Some(voters.split_off(before))
     }
 
-    /// Begins a group only if it can get all its replicas now.
+    /// Bootstraps a group only if all its replicas can be placed now.
     fn found(&mut self, voters: usize) -> Option<SeatStep> {
         let chosen = self.choose(Vec::new(), &[], voters)?;
         let are_well = chosen.iter().all(|spot| self.0[&spot.shelf].is_well());
@@ -247,7 +247,7 @@ impl<'a> Shelves<'a> {
             return Vec::from_iter((!stays).then_some(SeatStep::CallOff(change.number)));
         }
         let is_successor = |row: &Assignment| !row.retired && row.stage != Stage::Member && row.succeeds.is_some();
-        // Voters that are away may never come back. A learner may then be all that is left of the group.
+        // Unavailable voters may never return. A learner may then be the group's only copy.
         let running = voters.iter().filter_map(|row| self.running(row)).count();
         if rows.iter().any(is_successor) || running * 2 <= voters.len() {
             return Vec::new();
@@ -297,8 +297,8 @@ impl<'a> Shelves<'a> {
         chosen.iter().map(|spot| SeatStep::Add(spot.place())).collect()
     }
 
-    /// Gives the system group as many seats as there are nodes that are not vacated. `voters` has the node of each voter. A node
-    /// may be left without a replica: then the planner of moves brings one there that is lost, vacated or one of two on a node.
+    /// Gives the system group one seat per node that is not vacated. `voters` has the node of each voter. If a node is left
+    /// without a replica, the move planner moves one there that is lost, vacated or shares a node with another.
     fn one_on_each_node(&mut self, voters: &[NodeId], mut learners: Vec<&Assignment>) -> Vec<SeatStep> {
         let staying = || self.0.values().filter(|shelf| !shelf.is_vacated);
         let mut unserved: BTreeSet<NodeId> = staying().map(|shelf| shelf.spot.node).collect();
@@ -319,7 +319,7 @@ impl<'a> Shelves<'a> {
         self.add(Vec::from_iter(best.map(|shelf| shelf.spot)), &[], usize::MAX)
     }
 
-    /// Marks the two voters that the group misses least.
+    /// Marks the two most dispensable voters for demotion.
     fn shrink(&mut self, mut voters: Vec<&Assignment>) -> Option<SeatStep> {
         let mut take_worst = || {
             let worst = (0..voters.len()).max_by_key(|at| {

@@ -1,8 +1,8 @@
 //! The steps that change the seats of a group, and when each is allowed. The directory and the simulator both apply them here.
 //!
 //! Invariants
-//! - The directory's `apply` runs this file, so its results and words change only with a level.
-//! - Whoever asks for a step may have read old rows. Each step is checked against the present ones.
+//! - The directory's `apply` runs this file, so its results and error texts may change only with a new level.
+//! - A step may be based on stale rows, so each step is validated against the current ones.
 
 use std::collections::BTreeSet;
 
@@ -16,25 +16,25 @@ use crate::succession::{holders, is_in_motion, is_whole};
 /// One step for one group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum SeatStep {
-    /// Plans the founding replica of a new group.
+    /// Plans the first replica of a new group.
     #[n(0)]
     Found(#[n(0)] ReplicaPlace),
     /// A forming group takes accounts from now on.
     #[n(1)]
     Open,
-    /// A forming group goes, with all its replicas.
+    /// Removes a forming group and all its replicas.
     #[n(2)]
     Discard,
     /// Plans a learner on a new seat.
     #[n(3)]
     Add(#[n(0)] ReplicaPlace),
-    /// A learner goes, with its seat.
+    /// Removes a learner and its seat.
     #[n(4)]
     Drop(#[n(0)] ReplicaId),
-    /// Marks two learners that are to vote, or two voters that are to become learners.
+    /// Marks two learners for promotion, or two voters for demotion.
     #[n(5)]
     Mark(#[n(0)] [ReplicaId; 2]),
-    /// Calls off the change with this number.
+    /// Cancels the change with this number.
     #[n(6)]
     CallOff(#[n(0)] u64),
     /// Ends the change with this number. The leader of the group names the voters that it has committed.
@@ -45,7 +45,7 @@ pub enum SeatStep {
     Forget,
 }
 
-/// What a step reads and changes. The caller notes the ids of rows that it removes as [`super::Gone`].
+/// The state that a step reads and changes. The caller records the ids of removed rows in [`super::Gone`].
 pub struct Seating<'a> {
     /// The group.
     pub group: GroupId,
@@ -63,16 +63,16 @@ fn ensure(holds: bool, otherwise: &'static str) -> Result<(), &'static str> {
     if holds { Ok(()) } else { Err(otherwise) }
 }
 
-/// Whether most voters of a group are not lost. If they are, a learner may be all that is left.
+/// Whether a majority of a group's voters is not lost. Otherwise a learner may be the only copy.
 fn has_good_majority(rows: &[Assignment], group: GroupId) -> bool {
     holders(rows, group).filter(|row| row.votes && !row.retired).count() * 2 > voter_count(rows, group)
 }
 
 impl Seating<'_> {
-    /// Takes a step.
+    /// Applies a step.
     ///
     /// # Errors
-    /// Why it is not allowed. Nothing has changed then.
+    /// Returns why the step is not allowed. The state is then unchanged.
     pub fn take(&mut self, step: &SeatStep) -> Result<(), &'static str> {
         let group = self.group;
         match step {
@@ -151,7 +151,7 @@ impl Seating<'_> {
         )?;
         ensure(self.change().is_none(), "its voters are changing")?;
         ensure(has_good_majority(self.rows, self.group), "most of its voters are lost")?;
-        // Earlier holders of the seat and their successors go with it.
+        // Also remove the seat's earlier holders and their successors.
         let mut next = Some(replica);
         while let Some(id) = next {
             next = self

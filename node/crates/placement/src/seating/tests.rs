@@ -1,4 +1,4 @@
-//! The planner and the steps together, with groups that do at once what they are asked.
+//! Tests the planner and the steps together, with groups that apply each change immediately.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    /// All its groups have so many voters.
+    /// A cluster whose groups all have `voters` voters.
     fn of(shelves: &[u8], voters: usize) -> Self {
         let mut cluster = Self {
             world: World::of(shelves),
@@ -75,7 +75,7 @@ impl Cluster {
         steps
     }
 
-    /// What the leaders of the groups do.
+    /// Simulates the group leaders.
     fn follow(&mut self) {
         for (group, rows) in self.world.groups.clone() {
             if let Some(WantedVotes { change, .. }) = wanted_votes(&rows, group) {

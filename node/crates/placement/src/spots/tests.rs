@@ -18,7 +18,7 @@ fn spot(node: usize, shelf: usize, labels: Labels) -> Spot {
     }
 }
 
-/// Nodes with so many shelves each.
+/// Nodes with the given numbers of shelves.
 fn plain(shelves: &[usize]) -> Vec<Spot> {
     let on = |(node, count): (usize, &usize)| (0..*count).map(move |shelf| spot(node, shelf, Labels::default()));
     shelves.iter().enumerate().flat_map(on).collect()
@@ -102,7 +102,7 @@ proptest! {
             *firsts.entry(group.voters[0].1.node).or_default() += 1;
         }
         let (least, most) = (firsts.values().min().unwrap(), firsts.values().max().unwrap());
-        // A choice among three at a time; leaders move later anyway.
+        // Each choice is among only three replicas. Leaders move later anyway.
         prop_assert!(most - least <= 2, "{:?}", firsts);
     }
 
@@ -138,7 +138,7 @@ fn a_shared_enclosure_is_avoided_where_the_first_choice_would_run_into_it() {
         enclosure: Some(name.to_owned()),
         ..Labels::default()
     };
-    // Only n1/a, n2/b, n3/c are all apart; whoever starts with n1/b or n2/a cannot get there.
+    // Only n1/a, n2/b and n3/c share nothing. A search that starts with n1/b or n2/a misses that.
     let spots = [
         spot(1, 0, box_of("b")),
         spot(1, 1, box_of("a")),
@@ -179,17 +179,17 @@ fn the_next_replica_of_a_group_goes_beside_the_others_by_the_same_rules() {
     let place = |carried: &dyn Fn(ShelfId) -> u64, may_take: &dyn Fn(&Spot) -> bool| {
         place_one(&spots, carried, &beside, None, may_take)
     };
-    // Another node first; on it, the shelf that has less.
+    // Another node comes first, then its less loaded shelf.
     assert_eq!(place(&|_| 5, &|_| true), Some(shelf(2, 0)));
     assert_eq!(
         place(&|at| 5 + u64::from(at == shelf(2, 0)), &|_| true),
         Some(shelf(2, 1))
     );
-    // A node that has one already is better than nothing, a shelf that has one is not.
+    // A node that already has a replica is acceptable as a fallback. Such a shelf is not.
     let third_is_down = |spot: &Spot| spot.node != spots[4].node;
     assert_eq!(place(&|_| 5, &third_is_down), Some(shelf(0, 1)));
     assert_eq!(place(&|_| 5, &|spot| beside.contains(&spot.shelf)), None);
-    // Where the lost one was, bodies may be left; but that is no reason to share a node.
+    // The lost replica's shelf may still hold bodies, but that does not justify sharing a node.
     let carried = |at| 5 + u64::from(at == shelf(2, 1));
     let after = |lost| place_one(&spots, carried, &beside, Some(lost), |_| true);
     assert_eq!(after(shelf(2, 1)), Some(shelf(2, 1)));

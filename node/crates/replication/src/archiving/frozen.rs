@@ -14,23 +14,23 @@ use crate::raft::machine::Machine;
 use crate::raft::pace::in_turn;
 use crate::types::TokioTypes;
 
-/// See the module. Reading takes turns with the transfers of its shelf, and lets users go first.
+/// A consistent snapshot of a group's state. Reads share the shelf's transfer throttle and yield to user traffic.
 pub struct Frozen {
-    /// Which state it is.
+    /// The log position of the state.
     pub position: LogPosition,
     /// Its level.
     pub level: LevelMark,
     machine: Machine,
-    /// Until the rows are read: a view keeps the garbage of all groups on its shelf.
+    /// Dropped once the rows are read, because a view blocks garbage collection for all groups on its shelf.
     view: Option<StateView>,
     next_row: Vec<u8>,
     blobs: Vec<LogIndex>,
-    /// Holds the log, and so the blobs of this state.
+    /// Pins the log, and with it the blobs of this state.
     pub(super) hold: Option<Arc<LogIndex>>,
 }
 
 impl Frozen {
-    /// What is applied now; `None` before the first entry.
+    /// Snapshots the applied state. Returns `None` before the first entry.
     pub(super) async fn of(machine: &Machine) -> Result<Option<Self>, ShelfError> {
         let (shelf, machine) = (machine.store().shelf(), machine.clone());
         let freeze = move || {
@@ -49,10 +49,10 @@ impl Frozen {
         shelf.run_io(freeze).await
     }
 
-    /// The next keys and values, ascending, about a mebibyte of them; `None` after the last.
+    /// The next page of keys and values, ascending, about 1 MiB. Returns `None` after the last page.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn next_rows(&mut self) -> Result<Option<Vec<(Bytes, Bytes)>>, ShelfError> {
         let Some(view) = self.view.clone() else { return Ok(None) };
         let range = KeyRange::starting_at(self.next_row.clone());
@@ -80,7 +80,7 @@ impl Frozen {
     /// The blobs that the state refers to, ascending. No row can be read afterwards.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn blobs(&mut self) -> Result<Vec<LogIndex>, ShelfError> {
         self.let_go_of_rows().await?;
         Ok(self.blobs.clone())

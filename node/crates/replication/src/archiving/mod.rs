@@ -1,9 +1,8 @@
-//! What backups need of a group (DESIGN D31): its committed entries and its states, from any replica, and a way to make a state of
-//! them again.
+//! Backup support (DESIGN D31): reads a group's committed entries and states from any replica, and rebuilds a state from them.
 //!
-//! Invariant: only what a replica has applied leaves it. So it is committed, and equal on all replicas.
+//! Invariant: a replica exports only what it has applied, so the data is committed and identical on all replicas.
 //!
-//! Must not know: where it goes, and in which form.
+//! Must not know: the backup's destination and format.
 
 mod frozen;
 mod replay;
@@ -22,7 +21,7 @@ use crate::raft::machine::Machine;
 use crate::raft::state_rows;
 use crate::types::LogId;
 
-/// A number that rises with each recovery of the entry's group.
+/// A number that increases with each recovery of the entry's group.
 #[must_use]
 pub fn timeline_of(entry: EntryId) -> u64 {
     entry.term / TERMS_SKIPPED

@@ -1,6 +1,6 @@
-//! Makes a past state of a group on a shelf that serves nobody: from the rows of a base, and the entries after it.
+//! Rebuilds a past state of a group on an offline shelf, from the rows of a base and the entries after it.
 //!
-//! Invariant: entries are applied by the code that applies them in a running group, so the state is the one that the group had.
+//! Invariant: replay uses the same apply code as a running group, so it reproduces the group's state.
 
 use std::sync::Arc;
 
@@ -17,28 +17,28 @@ use crate::raft::machine::Machine;
 use crate::record::Record;
 use crate::types::{Entry, RequestOutcome};
 
-/// The name of the snapshot that the rows are gathered as.
+/// The tag of the snapshot in which the rows are staged.
 const TAG: &[u8] = b"base";
 
-/// Why a replay does not go on.
+/// Why a replay failed.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum ReplayError {
-    /// The rows or entries are not those that were announced.
-    #[error("the backup does not fit together: {0}")]
+    /// The rows or entries do not match the expected positions.
+    #[error("the backup is inconsistent: {0}")]
     Unfit(String),
-    /// An entry takes up a level that this program does not know.
-    #[error("the backup goes on at {0}")]
+    /// An entry activates a level that this version does not support.
+    #[error("the rest of the backup needs {0}")]
     Newer(LevelMark),
     /// The shelf failed.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
 }
 
-/// A new replica that is getting the rows of a base.
+/// A new replica that is loading the rows of a base.
 pub struct Loading(ReplicaStore);
 
 impl Loading {
-    /// Begins, with a replica that has nothing yet.
+    /// Starts loading into an empty replica.
     #[must_use]
     pub fn new(store: ReplicaStore) -> Self {
         Self(store)
@@ -47,16 +47,16 @@ impl Loading {
     /// Adds keys and values.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn add_rows(&self, rows: Vec<(Bytes, Bytes)>) -> Result<(), ShelfError> {
         let store = self.0.clone();
         self.0.shelf().run_io(move || store.stage(TAG)?.put_state(rows)).await
     }
 
-    /// Makes the rows the replica's state, which has to be that of `base`.
+    /// Installs the rows as the replica's state. Their position must be `base`.
     ///
     /// # Errors
-    /// [`ReplayError::Unfit`], or what the shelf reports.
+    /// [`ReplayError::Unfit`], or a shelf error.
     pub async fn finish(self, base: LogPosition, app: Arc<dyn StateMachine>) -> Result<Replay, ReplayError> {
         let (shelf, store) = (self.0.shelf(), self.0.clone());
         let gathered = shelf.run_io(move || store.stage(TAG)?.complete()).await?;
@@ -74,14 +74,14 @@ impl Loading {
     }
 }
 
-/// See the module.
+/// A restored state to which further log entries can be applied.
 pub struct Replay {
     machine: Machine,
     position: LogPosition,
 }
 
 impl Replay {
-    /// The state that it has reached.
+    /// The position of the current state.
     #[must_use]
     pub fn position(&self) -> LogPosition {
         self.position
@@ -93,7 +93,7 @@ impl Replay {
         self.machine.level()
     }
 
-    /// Applies those of these consecutive entries that follow its state, up to the index `upto` and the log time `until_ms`.
+    /// Applies consecutive entries up to the index `upto` and the log time `until_ms`. Skips entries that are already applied.
     ///
     /// # Errors
     /// See [`ReplayError`].
@@ -150,29 +150,29 @@ impl Replay {
         Ok(outcomes)
     }
 
-    /// Has the state machine answer a read.
+    /// Runs a query against the state machine.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn query(&self, request: Bytes) -> Result<QueryReply, ShelfError> {
         let (shelf, machine) = (self.machine.store().shelf(), self.machine.clone());
         let (token, reply) = shelf.run_io(move || machine.query(&request)).await?;
         Ok(QueryReply { token, reply })
     }
 
-    /// The records of those blobs that came with applied entries. The base has the others.
+    /// The blob records that came with replayed entries. The other blobs are in the base.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn blobs(&self, indexes: Vec<LogIndex>) -> Result<Vec<Option<Bytes>>, ShelfError> {
         let (shelf, store) = (self.machine.store().shelf(), self.machine.store().clone());
         shelf.run_io(move || store.blobs(&indexes)).await
     }
 
-    /// Its state, to be copied.
+    /// Snapshots the state for copying.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn freeze(&self) -> Result<Frozen, ReplayError> {
         let frozen = Frozen::of(&self.machine).await?;
         frozen.ok_or_else(|| ReplayError::Unfit("the state is empty".to_owned()))

@@ -1,9 +1,9 @@
-//! Makes a past state of a group the first state of its replicas in a new cluster. `docs/developer/backup.md` has the steps.
+//! Seeds a group's replicas in a new cluster with a past state. `docs/developer/backup.md` has the steps.
 //!
 //! Invariants
 //! - The same state and the same [`Refounding`] give the same bytes, on every machine.
-//! - The log goes on above the past state, so no blob id is given twice. Its term is one that the past group cannot have reached.
-//! - A replica's vote is written last. One that has a vote is complete, and one that has none has promised nothing.
+//! - The log continues after the past state, so no blob id is reused. Its term is one that the old group cannot have reached.
+//! - A replica's vote is written last. A replica with a vote is complete, and one without has promised nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,14 +21,14 @@ use crate::types::{
     CommandKind, Entry, Incarnation, LeaderId, LogCommand, LogId, Membership, Payload, RequestId, RequestOutcome, Vote,
 };
 
-/// The name of the snapshot that a replica gathers.
+/// The tag of the snapshot that a replica stages.
 const TAG: &[u8] = b"seed";
 
-/// What a group applies before anything else in a new cluster.
+/// The first entries that a group applies in a new cluster.
 pub struct Refounding {
     /// Its new replicas. The first voter counts as the leader that wrote these entries.
     pub members: GroupPlan,
-    /// The level that the commands need. A higher one stays.
+    /// The level that the commands need. A higher current level is kept.
     pub level: LevelMark,
     /// Their log time, in milliseconds since 1970.
     pub time_ms: u64,
@@ -73,10 +73,10 @@ impl Replay {
     /// Applies the first entries of the new cluster, and returns the replies to the commands.
     ///
     /// # Errors
-    /// [`ReplayError::Unfit`] without a voter; what the shelf reports.
+    /// [`ReplayError::Unfit`] if there is no voter, or a shelf error.
     pub async fn refound(&mut self, first: Refounding) -> Result<Vec<Bytes>, ReplayError> {
         let Some(&(node_id, _)) = first.members.voters.first() else {
-            return Err(ReplayError::Unfit("the group is to have no voter".to_owned()));
+            return Err(ReplayError::Unfit("the group's plan has no voter".to_owned()));
         };
         let past = self.position();
         let (term, time_ms) = (past.entry.term + TERMS_SKIPPED, past.time_ms.max(first.time_ms));
@@ -101,7 +101,7 @@ impl Replay {
     }
 }
 
-/// New replicas of one group that have got its rows, and are getting its blobs.
+/// New replicas of one group that have received its rows and are receiving its blobs.
 pub struct Seeding {
     stores: Vec<ReplicaStore>,
     last: LogId,
@@ -114,10 +114,10 @@ impl Seeding {
         store.vote().is_some()
     }
 
-    /// Copies the rows of a state after [`Replay::refound`]. It drops what an earlier attempt has gathered.
+    /// Copies the rows of a state after [`Replay::refound`]. Discards data staged by an earlier attempt.
     ///
     /// # Errors
-    /// What a shelf reports.
+    /// Shelf errors.
     pub async fn begin(state: &mut Frozen, stores: Vec<ReplicaStore>) -> Result<Self, ShelfError> {
         for store in &stores {
             let (of_call, level) = (store.clone(), state.level.clone());
@@ -136,7 +136,7 @@ impl Seeding {
         let last = LogId { leader_id, index };
         let seeding = Self { stores, last };
         while let Some(mut rows) = state.next_rows().await? {
-            // No node of these sessions asks again.
+            // The nodes of these sessions will never retry a request.
             rows.retain(|(key, _)| !sessions::has_key(key));
             seeding.gather(move |staging| staging.put_state(rows)).await?;
         }
@@ -146,15 +146,15 @@ impl Seeding {
     /// Adds the records of blobs, which the caller has checked.
     ///
     /// # Errors
-    /// What a shelf reports.
+    /// Shelf errors.
     pub async fn add_blobs(&self, blobs: Vec<(LogIndex, Bytes)>) -> Result<(), ShelfError> {
         self.gather(move |staging| staging.put_blobs(blobs)).await
     }
 
-    /// Makes all that the state of the replicas, durably.
+    /// Durably installs the staged data as the replicas' state.
     ///
     /// # Errors
-    /// What a shelf reports.
+    /// Shelf errors.
     pub async fn finish(self) -> Result<(), ShelfError> {
         let upto = LogIndex(self.last.index);
         let vote = Vote {
@@ -171,7 +171,7 @@ impl Seeding {
         Ok(())
     }
 
-    /// Takes one step on all shelves at once.
+    /// Runs one step on all shelves concurrently.
     async fn gather(
         &self,
         step: impl FnOnce(&Staging<'_>) -> Result<(), ShelfError> + Clone + Send + 'static,

@@ -18,7 +18,8 @@ use crate::record::Record;
 use crate::replicas::{Elsewhere, Holds};
 use crate::types::{Entry, LogId, TokioTypes};
 
-/// See the module. Cheap to clone. It keeps the shelf open, so drop it and its [`Frozen`] when the replica no longer runs.
+/// A backup reader for one local replica. Cheap to clone. It keeps the shelf open, so drop it and its [`Frozen`] when the replica
+/// stops.
 #[derive(Clone)]
 pub struct Tap {
     pub(crate) machine: Machine,
@@ -31,15 +32,15 @@ pub struct Tap {
 /// Consecutive entries that one leader wrote in one term.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Committed {
-    /// The record of each, and its blob. A blob that no replica has whole comes as [`piece::lost`].
+    /// Each entry's record and blob. A blob with no intact copy on any replica is [`piece::lost`].
     pub entries: Vec<(Bytes, Option<Bytes>)>,
-    /// Log time after the first of them that has a time, in milliseconds since 1970; else that of `last`.
+    /// Log time after the first entry that has a timestamp, in milliseconds since 1970. If none has one, that of `last`.
     pub first_ms: u64,
     /// The state after them.
     pub last: LogPosition,
 }
 
-/// Why a replica cannot give what was asked of it.
+/// Why a replica cannot supply the requested data.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum TapError {
     /// Another replica may still have it.
@@ -48,7 +49,7 @@ pub enum TapError {
     /// No replica will ever have it.
     #[error("the group was recovered from a replica that lacked that entry")]
     Recovered,
-    /// A piece is damaged here, and a replica that may have it whole does not answer.
+    /// A piece is damaged here, and a replica that may have an intact copy does not answer.
     #[error("the piece of entry {0} is damaged here, and not all other replicas answer")]
     Unreachable(LogIndex),
     /// The shelf cannot be read.
@@ -69,8 +70,8 @@ impl Tap {
         self.machine.store().group()
     }
 
-    /// How many other members should archive the group before this one. Followers come before the usual leader, and members that
-    /// are known to be away come last. All nodes get the same order if they know the same.
+    /// The number of members that come before this one in the archiving order. Followers precede the usual leader, and members
+    /// known to be unavailable come last. Nodes with the same health information get the same order.
     #[must_use]
     pub fn rank(&self) -> usize {
         self.rank
@@ -94,10 +95,10 @@ impl Tap {
         self.machine.level()
     }
 
-    /// The state that is applied now; `None` before the first entry. The log is held at it until it is dropped.
+    /// Snapshots the applied state, or returns `None` before the first entry. The snapshot pins the log until it is dropped.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn freeze(&self) -> Result<Option<Frozen>, ShelfError> {
         let hold = self.holds.pin(self.group(), self.applied());
         let mut frozen = Frozen::of(&self.machine).await?;
@@ -105,8 +106,8 @@ impl Tap {
         Ok(frozen)
     }
 
-    /// The applied entries that follow a position, until they have `bytes` or another leader's begin. `None` if there are none yet.
-    /// Anything but an error proves that the position is not at odds with this replica.
+    /// Reads the applied entries after a position, up to `bytes` or the next change of leader. Returns `None` if there are none
+    /// yet. Any `Ok` result proves that the position does not conflict with this replica's log.
     ///
     /// # Errors
     /// See [`TapError`].
@@ -149,11 +150,11 @@ impl Tap {
         }))
     }
 
-    /// The records of the first of these blobs of a frozen state: about a mebibyte, and at least one. `None` stands for one that
-    /// no replica has whole.
+    /// Reads the records of a prefix of these blobs of a snapshot: about 1 MiB, and at least one blob. `None` marks a blob with
+    /// no intact copy on any replica.
     ///
     /// # Errors
-    /// [`TapError::Purged`] if the log could not be held for that long; [`TapError::Unreachable`]; what the shelf reports.
+    /// [`TapError::Purged`] if the log could not be pinned for long enough, [`TapError::Unreachable`], or a shelf error.
     pub async fn blobs(&self, of: &Frozen, blobs: &[LogIndex]) -> Result<Vec<(LogIndex, Option<Bytes>)>, TapError> {
         let (store, wanted) = (self.machine.store().clone(), blobs.to_vec());
         let read = in_turn::<TokioTypes, _>(self.machine.store().shelf(), move || {
@@ -187,8 +188,8 @@ impl Tap {
         Ok((stored.head, blob))
     }
 
-    /// Another replica's record of a blob that is not whole here, and was there after the entry `live_at`. `None` only if
-    /// every replica has said that it has no whole one: the archive keeps that answer.
+    /// Fetches from another replica a blob that is not intact here and was live after the entry `live_at`. Returns `None` only if
+    /// every replica reported that it has no intact copy, because the archive records that result.
     async fn fetch(&self, index: LogIndex, live_at: LogIndex) -> Result<Option<Bytes>, TapError> {
         let error = match self.elsewhere.fetch_blob(self.group(), index).await {
             Ok(record) => return Ok(Some(record)),
@@ -205,7 +206,7 @@ impl Tap {
         if matches!(error, ReadError::Unavailable { .. }) {
             return Err(TapError::Unreachable(index));
         }
-        tracing::error!(group = %self.group(), %index, "a backup lacks a piece of a body: no copy is whole");
+        tracing::error!(group = %self.group(), %index, "failed to back up a body piece: no replica has an intact copy");
         Ok(None)
     }
 
@@ -217,11 +218,11 @@ impl Tap {
     }
 }
 
-/// How far a replica has applied entries that follow `after`; its index if there are none. Blocks on the disk.
+/// The replica's applied index, or the index of `after` if no applied entry follows it. Blocks on the disk.
 fn applied_after(machine: &Machine, after: EntryId) -> Result<Result<LogIndex, TapError>, ShelfError> {
     let store = machine.store();
     let applied = position_of(machine, &store.state_view()?)?.map(|position| position.entry);
-    // It is behind, or of a history that a recovery has ended.
+    // The replica is behind, or on a history that a recovery has abandoned.
     let Some(applied) = applied.filter(|applied| *applied > after) else {
         return Ok(Ok(after.index));
     };

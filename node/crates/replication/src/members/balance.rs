@@ -1,9 +1,9 @@
-//! Balances leaders over the places of their groups (DESIGN D13): after a node or shelf was away, others lead all that it led,
-//! until it gets its share back. [`leader_of`] says which voter should lead.
+//! Balances leaders across their groups' locations (DESIGN D13). A node or shelf that was unavailable leads nothing until this
+//! restores its share. [`leader_of`] picks the preferred leader.
 //!
 //! Invariants
-//! - Nothing moves until everything has been in order, or out of it, for a while.
-//! - A leader hands over only to a voter that has all that is committed, so that no write waits for it.
+//! - No leader moves until cluster health has been unchanged for a while.
+//! - A leader transfers only to a voter that has all committed entries, so that no write is delayed.
 
 use std::sync::Weak;
 use std::time::Duration;
@@ -16,7 +16,7 @@ use super::Groups;
 use crate::limits::{CALM_MS, SPREAD_EVERY_MS};
 use crate::types::GroupTypes;
 
-/// Looks whether a group that is led here had better be led elsewhere, one at a time. Ends with the last handle.
+/// Transfers locally led groups to their preferred leaders, one at a time. Exits when the last handle is dropped.
 pub(super) async fn balance<C: GroupTypes>(groups: Weak<Groups<C>>) {
     let (calm, next) = (Duration::from_millis(CALM_MS), Duration::from_millis(SPREAD_EVERY_MS));
     let (mut known, mut since) = (None, C::now());
@@ -26,7 +26,7 @@ pub(super) async fn balance<C: GroupTypes>(groups: Weak<Groups<C>>) {
         if known.as_ref() != Some(&health) {
             (known, since) = (Some(health), C::now());
         }
-        // To look at every group costs something, and there is mostly nothing to do.
+        // Scanning every group is costly and usually finds nothing.
         let has_moved = since.elapsed() >= calm && groups.balance_one().await;
         drop(groups);
         C::sleep(if has_moved { next } else { calm }).await;
@@ -34,7 +34,7 @@ pub(super) async fn balance<C: GroupTypes>(groups: Weak<Groups<C>>) {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// Hands over the first group that had better be led elsewhere. Returns whether there was one.
+    /// Transfers the first group that has a different preferred leader. Returns whether there was one.
     async fn balance_one(&self) -> bool {
         let unfit = self.peers.unfit_to_lead();
         for replica in self.replicas.all() {
@@ -49,7 +49,7 @@ impl<C: GroupTypes> Groups<C> {
             if let Some(wanted) = wanted.filter(|wanted| *wanted != replica.id())
                 && replica.hand_over_to(wanted, self.requests.nothing()).await
             {
-                tracing::debug!(group = %replica.group(), leader = %wanted, "another replica is to lead");
+                tracing::debug!(group = %replica.group(), leader = %wanted, "transferring leadership for balance");
                 return true;
             }
         }

@@ -1,7 +1,7 @@
 //! Keeps a node whose clock is off the median from leading (DESIGN D5).
 //!
-//! Invariant: such a node hands over what it leads and does not campaign, unless its group has been without a leader for
-//! [`LEADERLESS_MS`]: what only it can lead is led rather than lost, with the median for log time.
+//! Invariant: such a node transfers its leaderships and does not campaign, unless its group has been leaderless for
+//! [`LEADERLESS_MS`]. A group that only this node can lead then stays available, with the median as log time.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -15,10 +15,10 @@ use crate::limits::{HAND_OVER_RETRY_MS, LEADERLESS_MS};
 use crate::peers::ClockStatus;
 use crate::types::{GroupTypes, InstantOf};
 
-/// What is remembered between two looks.
+/// State retained between clock checks.
 pub(super) struct ClockWatch<C: GroupTypes> {
     before: ClockStatus,
-    /// When a group was last seen to have a leader that is in order, or this clock went off.
+    /// When each group last had a healthy leader, or when this clock became skewed.
     led: HashMap<GroupId, InstantOf<C>>,
     handed_over: HashMap<GroupId, InstantOf<C>>,
 }
@@ -34,7 +34,7 @@ impl<C: GroupTypes> Default for ClockWatch<C> {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// One look at the clock, and at what this node leads.
+    /// Checks the clock once, and gives up leadership if it is skewed.
     pub(super) fn keep_to_the_clock(&self, watch: &mut ClockWatch<C>) {
         let status = self.peers.timeline().status();
         tell(watch.before, status);
@@ -72,22 +72,22 @@ impl<C: GroupTypes> Groups<C> {
     }
 }
 
-/// Says what has changed.
+/// Logs changes of the clock status.
 fn tell(before: ClockStatus, now: ClockStatus) {
     match (before.is_off, now.is_off) {
         (false, true) => tracing::error!(
             ahead_ms = now.ahead_ms,
-            "the clock of this node is off the other nodes' clocks: it does not lead until the clock is set right"
+            "this node's clock differs from the other nodes' clocks; it will not lead until the clock is corrected"
         ),
-        (true, false) => tracing::info!("the clock of this node is right again"),
+        (true, false) => tracing::info!("this node's clock is correct again"),
         _ => {}
     }
     match (before.jumped_ms, now.jumped_ms) {
         (None, Some(jumped_ms)) => tracing::error!(
             jumped_ms,
-            "the clock of this node has jumped: nothing expires by the new time until it is shown to be right"
+            "this node's clock has jumped; expiry ignores the new time until it is confirmed"
         ),
-        (Some(_), None) => tracing::info!("the clock of this node is believed again"),
+        (Some(_), None) => tracing::info!("this node's clock is trusted again"),
         _ => {}
     }
 }

@@ -1,7 +1,7 @@
-//! Comparing the replicas of a group at one entry of its log (DESIGN D14).
+//! Compares the replicas of a group at one log entry (DESIGN D14).
 //!
-//! Invariant: members of a group are compared at one entry until all who take its digest have ended, however long that is: a new
-//! entry would have everybody begin anew.
+//! Invariant: a comparison stays at one entry until every member has finished its digest, however long that takes. A new entry
+//! would restart all digests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -18,27 +18,27 @@ use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, ReplicaPlace};
 
-/// What the replicas of a group said that their state comes to at one entry.
+/// The state digests that a group's replicas reported at one entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
     /// The entry.
     pub index: LogIndex,
-    /// Those that answered.
+    /// The digests of the replicas that answered.
     pub digests: BTreeMap<ReplicaId, Digest>,
-    /// Those that are still at it: comparing again goes on with them.
+    /// Replicas that are still computing their digest. The next comparison resumes with them.
     pub under_way: BTreeSet<ReplicaId>,
-    /// All of the group, whether or not they answered.
+    /// All members, whether or not they answered.
     pub members: Members,
 }
 
 impl Comparison {
-    /// Whether nobody is at it any more.
+    /// Whether no digest is still being computed.
     #[must_use]
     pub fn is_finished(&self) -> bool {
         self.under_way.is_empty()
     }
 
-    /// Whether all who answered have a state of one level. If not, nothing is known of their rows.
+    /// Whether all digests are of the same level. Otherwise they say nothing about the rows.
     #[must_use]
     pub fn is_comparable(&self) -> bool {
         let mut levels = self.digests.values().map(|digest| digest.level);
@@ -46,7 +46,7 @@ impl Comparison {
         levels.all(|level| Some(level) == first)
     }
 
-    /// Whether all who answered have the same.
+    /// Whether all digests are equal.
     #[must_use]
     pub fn is_equal(&self) -> bool {
         let mut digests = self.digests.values();
@@ -54,8 +54,8 @@ impl Comparison {
         digests.all(|digest| Some(digest) == first)
     }
 
-    /// Those that differ from what most voters of the group have; `None` when no majority is of one mind, or they cannot be
-    /// compared. Replicas without a vote do not count: they have their state from one of the others.
+    /// The replicas that differ from the majority of voters. Returns `None` if no majority agrees or the digests are not
+    /// comparable. Learners do not count towards the majority, because they copied their state from another replica.
     #[must_use]
     pub fn odd_ones(&self) -> Option<Vec<(ReplicaId, ReplicaPlace)>> {
         if !self.is_comparable() {
@@ -81,10 +81,10 @@ fn members_in(roster: &Roster) -> Members {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// Compares the replicas of a group that is led from here; `None` for one that is not.
+    /// Compares the replicas of a group. Returns `None` if this node does not lead it.
     ///
     /// # Errors
-    /// When the group does not take the entry at which they are compared.
+    /// The group did not accept the comparison entry.
     pub(crate) async fn compare(&self, group: GroupId) -> Result<Option<Comparison>, String> {
         match self.replicas.leader_of(group) {
             Some(leader) => self.compare_members(&leader).await.map(Some),
@@ -92,7 +92,7 @@ impl<C: GroupTypes> Groups<C> {
         }
     }
 
-    /// Goes on with the comparison that is under way among the members that there are now, or begins one.
+    /// Resumes the running comparison if the members are unchanged, or starts a new one.
     pub(super) async fn compare_members(&self, leader: &Replica<C>) -> Result<Comparison, String> {
         let roster = leader.members();
         let members = members_in(&roster);
@@ -120,7 +120,7 @@ impl<C: GroupTypes> Groups<C> {
         Ok(compared)
     }
 
-    /// `None` when that replica does not say; `Some(None)` when it is still at it.
+    /// Returns `None` if the replica does not answer, and `Some(None)` if it is still computing.
     async fn ask_digest(&self, of: ReplicaId, place: ReplicaPlace, index: LogIndex) -> Option<Option<Digest>> {
         if self.peers.health().is_bad(place) {
             return None;
@@ -149,7 +149,7 @@ mod tests {
         }
     }
 
-    /// Of a group of three voters and a learner: what each replica has, or nothing for one that does not answer.
+    /// A group of three voters and a learner, with each replica's digest, or `None` if it does not answer.
     fn comparison(digests: &[Option<u8>]) -> Comparison {
         let digests = (1..).map(ReplicaId).zip(digests);
         let place = ReplicaPlace {

@@ -1,11 +1,10 @@
-//! How the groups that were led from a node or shelf that is out of order get a new leader fast (DESIGN D13).
+//! Fast failover for groups whose leader is on a failed node or shelf (DESIGN D13).
 //!
-//! Each such group is seen to by the node of its lowest voter that is in order, and later by the next one, should the first not
-//! know the leader: it asks the others how far their logs reach, and sends every one of them a transfer of leadership to the one
-//! that is furthest. The same is done where a shelf had better not lead, by the nodes of voters that are fit, and only if there
-//! is one.
+//! The node of the lowest healthy voter coordinates. The next node takes over later, in case the first does not know the leader.
+//! The coordinator asks the voters for their last log ids, and sends each a leadership transfer to the one with the longest log.
+//! The same happens when the leader's shelf is unfit, but only if a fit voter exists. The nodes of fit voters coordinate that.
 //!
-//! Invariant: a transfer names the vote that its receiver holds, so it ends no leadership but the one that was judged.
+//! Invariant: a transfer names the vote that its receiver holds, so it can only depose the leader that was found to have failed.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -24,8 +23,8 @@ use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, InstantOf, LeaderId, LogId, ReplicaPlace, Vote};
 
-/// Chooses the voter to lead next among those that answered and would be voted for by a majority of `voters`, since their
-/// logs reach no further than its own: one that is fit, then the longest log, then the lowest id. `None` if there is none.
+/// Chooses the next leader among the voters that answered and whose log is long enough to win a majority of `voters`. Prefers a
+/// fit voter, then the longest log, then the lowest id. Returns `None` if there is no candidate.
 fn choose(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, bool)]) -> Option<ReplicaId> {
     let would_win = |of: &Option<LogId>| {
         let votes_for_it = |id| answers.iter().any(|(voter, last, _)| voter == id && last <= of);
@@ -38,10 +37,10 @@ fn choose(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, b
         .map(|(id, ..)| *id)
 }
 
-/// Looks for groups whose leader is out of order, or sits on a node with a wrong clock.
+/// Starts failover for groups whose leader has failed or is on a node with a wrong clock.
 pub(super) async fn mend<C: GroupTypes>(groups: Weak<Groups<C>>) {
     let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
-    // When each group is seen to from here, unless it is led well by then.
+    // When this node starts failover for each group, unless it has a healthy leader by then.
     let mut due: HashMap<GroupId, InstantOf<C>> = HashMap::new();
     let mut clock = ClockWatch::default();
     loop {
@@ -65,9 +64,9 @@ pub(super) async fn mend<C: GroupTypes>(groups: Weak<Groups<C>>) {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// Groups that are led from a bad place, or from an unfit one while a fit one is there, or whose last election nobody has
-    /// won, as a replica here knows; and after how many turns this node sees to them: first come the nodes of the voters before
-    /// it that are able to lead.
+    /// The groups that need a new leader according to a local replica: the leader has failed, or is unfit while a fit voter
+    /// exists, or the last election had no winner. Each maps to the number of retry intervals that this node waits, so that the
+    /// nodes of lower eligible voters go first.
     fn orphans(&self) -> BTreeMap<GroupId, u32> {
         let health = self.peers.health().clone();
         let mut orphans = BTreeMap::new();
@@ -94,7 +93,7 @@ impl<C: GroupTypes> Groups<C> {
                 .collect();
             able.sort_unstable();
             if let Some(rank) = able.iter().position(|id| *id == replica.id()) {
-                // An election that may still be won has time for it.
+                // Allow time for an election that may still succeed.
                 let rank = u32::try_from(rank).unwrap_or(u32::MAX) + u32::from(!leads && !is_bad);
                 orphans.entry(replica.group()).or_insert(rank);
             }
@@ -120,16 +119,16 @@ impl<C: GroupTypes> Groups<C> {
             .collect();
         let votes: Vec<_> = voters.iter().map(|(id, _, votes)| (*id, *votes)).collect();
         let Some(leader) = choose(&votes, &ends) else {
-            tracing::warn!(%group, "its leader is out of order, and too few voters answer to choose another");
+            tracing::warn!(%group, "failover failed: the leader is unhealthy and too few voters answer");
             return;
         };
         let is_fit = ends.iter().any(|(id, _, is_fit)| *id == leader && *is_fit);
         if !is_fit && replica.leader().is_some_and(|(_, place)| !health.is_bad(place)) {
-            // One that is unfit leads until a fit one has caught up.
+            // An unfit leader stays until a fit voter has caught up.
             return;
         }
-        tracing::info!(%group, %leader, "its leader is out of order, asking another replica to lead");
-        // Who did not vote in the last election holds to the leader before it, which may have voted.
+        tracing::info!(%group, %leader, "the leader is unhealthy, asking another replica to lead");
+        // A voter that missed the last election still follows the previous leader, which may itself have voted since.
         let is_over = |leader: LeaderId| {
             let own = asked.iter().find(|(id, ..)| *id == leader.node_id);
             let is_bad = |place: &ReplicaPlace| health.is_bad(*place);
@@ -140,7 +139,7 @@ impl<C: GroupTypes> Groups<C> {
                     .any(|(id, place, _)| *id == leader.node_id && is_bad(place))
         };
         let asked = asked.iter().filter(|(_, _, _, vote)| is_over(vote.leader_id)).copied();
-        // The next leader comes last, when the others no longer hold to the old one.
+        // Contact the new leader last, after the others have released the old one.
         let (next, others): (Vec<_>, Vec<_>) = asked.partition(|(id, ..)| *id == leader);
         for wave in [others, next] {
             let transfers = wave.into_iter();
@@ -157,7 +156,7 @@ impl<C: GroupTypes> Groups<C> {
         (!is_doubtful).then_some((id, place, last, vote))
     }
 
-    /// The same of a replica that may be doubtful, and whether it is.
+    /// Like `ask_log_end`, but includes doubtful replicas and reports whether the replica is one.
     pub(super) async fn ask_copy_end(&self, id: ReplicaId, place: ReplicaPlace) -> Option<(Option<LogId>, Vote, bool)> {
         let frame = rpc::write_request(&RequestRow::LogEnd { of: id }, &[]);
         let within = Duration::from_millis(HAND_OVER_RETRY_MS);
@@ -183,7 +182,7 @@ impl<C: GroupTypes> Groups<C> {
             leader,
         };
         let within = Duration::from_millis(HAND_OVER_RETRY_MS);
-        // Whoever does not answer keeps to the old leader until its own timer; the others may be a majority.
+        // A voter that does not answer follows the old leader until its election timeout. The others may form a majority.
         let frame = rpc::write_request(&row, &[]);
         let _ = self.peers.call(place.node, Class::Vote, frame, within).await;
     }
@@ -201,7 +200,7 @@ mod tests {
         Some(LogId { leader_id, index })
     }
 
-    /// That many voters, with the ids from 1.
+    /// `count` voters with ids from 1.
     fn voters(count: u64) -> Vec<(ReplicaId, Votes)> {
         (1..=count).map(|id| (ReplicaId(id), Votes::BOTH)).collect()
     }
@@ -220,7 +219,7 @@ mod tests {
             Some(two)
         );
         assert_eq!(choose(&of_five, &[(one, at(1, 1), fit), (two, at(1, 2), fit)]), None);
-        // From one and three alone to all of them: nobody leads without both.
+        // Joint change from voters one and three to all three: no leader can win without both.
         let mut growing = of_three;
         growing[1].1 = Votes { old: false, new: true };
         assert_eq!(choose(&growing, &[(one, at(1, 9), fit), (two, at(1, 9), fit)]), None);
@@ -246,10 +245,10 @@ mod tests {
     #[test]
     fn of_those_that_would_win_a_fit_one_leads_next() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
-        // The unfit leader is ahead, as leaders are, and the others would do.
+        // The unfit leader is ahead, as usual for a leader, but the others form a majority.
         let answers = [(one, at(2, 9), false), (two, at(2, 7), true), (three, at(2, 8), true)];
         assert_eq!(choose(&voters(3), &answers), Some(three));
-        // With two voters its vote is needed, so that the other has to have all first.
+        // With two voters its vote is needed, so the other must catch up first.
         let two_of_them = voters(2);
         assert_eq!(
             choose(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 8), true)]),

@@ -1,6 +1,7 @@
-//! A group takes up a level. `docs/developer/levels.md` has the life of a level.
+//! Raises a group's level. `docs/developer/levels.md` describes the life cycle of a level.
 //!
-//! Invariant: a group's level grows by one, by an entry of its own log, and only after a majority of its shelves says that level.
+//! Invariant: a group's level rises by one through an entry in its own log, and only after a majority of its shelves has recorded
+//! that level.
 
 use std::time::Duration;
 
@@ -16,11 +17,11 @@ use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, LogCommand, ReplicaPlace};
 
 impl<C: GroupTypes> Groups<C> {
-    /// Has a group that is led from here take up the next level, if it is below `allowed`, which is the cluster's. Returns the
-    /// group's level then; `None` when the group is led from elsewhere.
+    /// Raises a group's level by one if it is below `allowed`, the cluster's level. Returns the resulting level, or `None` if
+    /// this node does not lead the group.
     ///
     /// # Errors
-    /// What stands in the way. The group goes on at its level, and trying again later may help.
+    /// The reason for the failure. The group keeps its level, and a later retry may succeed.
     pub(crate) async fn take_up_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
         let Some(leader) = self.replicas.leader_of(group) else {
             return Ok(None);
@@ -42,8 +43,8 @@ impl<C: GroupTypes> Groups<C> {
         }
     }
 
-    /// Has the shelves of all members of a group say that they may hold a level. An older program could be started on one that
-    /// does not, and would leave the group without a majority that takes the level's entry.
+    /// Records on every member's shelf that it may hold data of this level. Otherwise an older version could start on such a
+    /// shelf, and the group could lack a majority that accepts the level's entry.
     async fn admit_everywhere(&self, leader: &Replica<C>, mark: &LevelMark) -> Result<(), String> {
         let shelf = leader.machine().store().shelf();
         let admitted = self.replicas.levels.admit(shelf, mark).await;
@@ -67,7 +68,7 @@ impl<C: GroupTypes> Groups<C> {
         }
     }
 
-    /// `None` when that replica does not say.
+    /// Returns `None` if the replica does not answer.
     async fn ask_to_admit(&self, of: ReplicaId, place: ReplicaPlace, mark: &LevelMark) -> Option<ReplyRow> {
         if self.peers.health().is_bad(place) {
             return None;

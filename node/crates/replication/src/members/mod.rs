@@ -1,8 +1,8 @@
-//! Keeps the groups in order: who is a member, who leads, at which level they are, and how they go on without a majority. All of
-//! it is done by whoever leads a group, or by the node that has to act for it.
+//! Group maintenance: membership, leadership, levels, and recovery after quorum loss. It runs on the group's leader, or on the
+//! node that has to act for the group.
 //!
 //! Invariants
-//! - Elections decide, as always in Raft; a wrong verdict here costs an election and nothing else.
+//! - Raft elections decide leadership. A wrong health verdict here only costs an election.
 //! - A group loses voters only when an administrator asks for that.
 
 mod balance;
@@ -34,7 +34,7 @@ pub(crate) struct Groups<C: GroupTypes> {
     peers: Arc<Peers<C>>,
     replicas: Arc<Replicas<C>>,
     requests: Arc<Requests<C>>,
-    /// Groups whose leader stays here although balance would move it: it has to be among their next voters.
+    /// Groups excluded from leader balancing, because their leader must be among the new voters.
     changing_votes: Mutex<BTreeSet<GroupId>>,
 }
 
@@ -52,7 +52,7 @@ impl<C: GroupTypes> Groups<C> {
         self.changing_votes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Has good leaders wherever this node can see to it, from now on. Ends with this value.
+    /// Starts the failover and leader balancing tasks. They exit when this value is dropped.
     pub(crate) fn watch(self: &Arc<Self>) {
         drop(C::spawn(leaders::mend(Arc::downgrade(self))));
         drop(C::spawn(balance::balance(Arc::downgrade(self))));

@@ -1,13 +1,13 @@
-//! A group that has lost most of its replicas for good goes on from one that is left. Only an administrator asks for that,
-//! who is told before what may be lost.
+//! Recovers a group from one surviving replica after the permanent loss of its quorum. Only an administrator requests this, after
+//! seeing what may be lost.
 //!
 //! Invariants
-//! - Not while a majority answers, nor from a replica that has less than another one that answers. Doubtful ones count for no
-//!   majority (`replicas/doubtful.rs`), and may have the most.
-//! - The log stays as it is. An entry that makes its replica the only member is put at its end; what others had acknowledged
-//!   beyond that end is lost. A command that has to come before all others stands right behind it, in the same write.
-//! - It goes on in a term that nobody can have campaigned in, so that no vote that was given before counts any more.
-//! - The other replicas must never run again, or there would be two groups: whoever calls this has them given up.
+//! - Recovery is refused while a majority answers, and from a replica whose log is behind another reachable one. Doubtful
+//!   replicas do not count towards a majority (`replicas/doubtful.rs`), but may have the longest log.
+//! - The existing log is unchanged. Recovery appends an entry that makes the survivor the only member, so entries that others had
+//!   acknowledged beyond that point are lost. A command that must run first follows in the same write.
+//! - The group continues in a term in which no replica can have campaigned, so all earlier votes are void.
+//! - The other replicas must never run again, or the group would split in two. The caller retires them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -28,19 +28,19 @@ use crate::types::{
     CommandKind, Entry, GroupTypes, Incarnation, LeaderId, LogCommand, LogId, Membership, ReplicaPlace, RequestId, Vote,
 };
 
-/// Whose session the command has that comes first.
+/// The node id for the session of the first command after a recovery.
 const NOBODY: NodeId = NodeId([0; 16]);
 
-/// A replica that its group can go on from.
+/// A replica from which its group can be recovered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Survivor {
-    /// The replica, which is here.
+    /// The local replica.
     pub replica: ReplicaId,
     /// Its group.
     pub group: GroupId,
     /// Where it is.
     pub place: ReplicaPlace,
-    /// Whether its shelf has lost something that it had acknowledged, or may have.
+    /// Whether its shelf may have lost acknowledged data.
     pub is_doubtful: bool,
     /// Log time of the last entry that it has applied, in milliseconds since 1970.
     pub written_ms: u64,
@@ -48,19 +48,19 @@ pub struct Survivor {
     pub others: Vec<ReplicaPlace>,
 }
 
-/// Why a group does not go on from a replica of this node.
+/// Why a group cannot be recovered from a replica of this node.
 #[derive(Debug, thiserror::Error)]
 pub enum RecoveryError {
-    /// Nothing has to be given up.
+    /// No recovery is needed.
     #[error("most replicas of group {0} answer: nothing has to be given up")]
     HasMajority(GroupId),
-    /// Another node may be asked.
-    #[error("no replica of group {0} on this node has all that is left")]
+    /// Another node may have a suitable replica.
+    #[error("no replica of group {0} on this node has the most complete remaining log")]
     NotHere(GroupId),
     /// The shelf of the replica reports an error.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
-    /// It does not run any more; a restart of its node may help.
+    /// The replica failed to start again. Restarting its node may help.
     #[error(transparent)]
     Start(#[from] StartError),
 }
@@ -73,8 +73,8 @@ struct Copy {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// The members of a group as a replica of this node has them, doubtful ones last; and replicas that are no members for it, since it
-    /// has missed that or they are still to be, and which may have more.
+    /// A group's members according to a local replica, using a doubtful one only as a fallback. Also includes planned replicas
+    /// that it does not list, because it missed their addition or they have yet to join. They may have a longer log.
     async fn members_on_disk(&self, group: GroupId) -> Result<Roster, RecoveryError> {
         let running = self.replicas.of_group(group).into_iter().next();
         let mut members = match running {
@@ -91,7 +91,7 @@ impl<C: GroupTypes> Groups<C> {
         };
         let planned = self.replicas.plans.members(group);
         if members.is_empty() {
-            // It has forgotten even that.
+            // The replica has lost even its membership.
             return Ok(planned);
         }
         let known: BTreeSet<_> = members.iter().map(|(id, ..)| *id).collect();
@@ -100,9 +100,9 @@ impl<C: GroupTypes> Groups<C> {
         Ok(members)
     }
 
-    /// Those among `members` of a group that answer, and whether the voters among them that are not doubtful are a majority: of
-    /// these members, or of those that the group has by its plan, since a replica that has missed a move knows only who was there
-    /// before. A plan with fewer voters is that of a group in which some were given up, and says nothing.
+    /// Returns the `members` that answer, and whether their non-doubtful voters form a majority. A majority of the planned
+    /// members also counts, because a replica that missed a move knows only the old members. A plan with fewer voters is ignored,
+    /// since it results from retiring some.
     async fn ask_copies(&self, group: GroupId, members: &Roster) -> (Vec<Copy>, bool) {
         let asked = members.iter().map(|(replica, place, _)| async move {
             let (last, _, is_doubtful) = self.ask_copy_end(*replica, *place).await?;
@@ -121,7 +121,7 @@ impl<C: GroupTypes> Groups<C> {
         (answers, has_majority)
     }
 
-    /// Whether a majority of a group that this node has a replica of answers, doubtful replicas not counted.
+    /// Whether a majority answers in a group with a local replica. Doubtful replicas do not count.
     pub(crate) async fn has_majority(&self, group: GroupId) -> bool {
         match self.members_on_disk(group).await {
             Ok(members) => self.ask_copies(group, &members).await.1,
@@ -129,11 +129,11 @@ impl<C: GroupTypes> Groups<C> {
         }
     }
 
-    /// The replica of a group that has most of what is left of it. Looks for some seconds, in which a majority may answer after
-    /// all. Changes nothing.
+    /// Finds the group's most complete remaining replica. Polls for a few seconds in case a majority answers after all. Changes
+    /// nothing.
     ///
     /// # Errors
-    /// When a majority answers, or another node has that replica.
+    /// A majority answers, or that replica is on another node.
     pub(crate) async fn survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
         let members = self.members_on_disk(group).await?;
         let mut left = Vec::new();
@@ -146,7 +146,7 @@ impl<C: GroupTypes> Groups<C> {
             C::sleep(Duration::from_millis(MAJORITY_LOOK_MS)).await;
         }
         left.retain(|copy| !self.replicas.retired.has(copy.replica));
-        // Of two that reach as far, the one that is not doubtful.
+        // On a tie, prefer the replica that is not doubtful.
         let most = left
             .into_iter()
             .max_by_key(|copy| (copy.last, !copy.is_doubtful, copy.replica));
@@ -166,10 +166,10 @@ impl<C: GroupTypes> Groups<C> {
         })
     }
 
-    /// Makes a survivor the only member of its group, which it leads from then on.
+    /// Makes a survivor the only member and the leader of its group.
     ///
     /// # Errors
-    /// When its shelf fails, or it does not start again.
+    /// Its shelf fails, or it does not restart.
     pub(crate) async fn go_on_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
         let copy = self.replicas.copy(survivor.replica);
         let copy = copy.ok_or(RecoveryError::NotHere(survivor.group))?;
@@ -177,7 +177,7 @@ impl<C: GroupTypes> Groups<C> {
         let first = copy.app.first_when_alone(survivor.replica);
         let first = first.map(|payload| (payload, self.peers.timeline().stamp_ms()));
         let written = stand_alone(&copy.store, copy.place, first).await;
-        // As it was, if that failed.
+        // If the write failed, restore the replica's previous status.
         match survivor.is_doubtful && written.is_err() {
             true => self.replicas.doubtful.keep(copy),
             false => self.replicas.run(copy).await?,
@@ -186,11 +186,11 @@ impl<C: GroupTypes> Groups<C> {
     }
 }
 
-/// Puts a membership of its own at the end of a replica's log, durably, as a leader of a new term would, and behind it the
-/// command that is to come `first`, with its log time.
+/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. The command `first` follows,
+/// with its log time.
 async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(Bytes, u64)>) -> Result<(), ShelfError> {
     let of_call = store.clone();
-    // What was gathered is of a history that ends here.
+    // Any staged snapshot belongs to the history that ends here.
     let held = move || of_call.forget_staged().and_then(|()| state_rows::held(&of_call));
     let held = store.shelf().run_io(held).await?;
     let terms = [
@@ -220,12 +220,12 @@ async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(B
     });
     let entries = entries.collect();
     durably(store, |done| store.append(entries, done)).await?;
-    // Whatever it may have forgotten, it had promised to a group that is no more.
+    // Any promises that it may have lost were made to a group that no longer exists.
     let shelf = store.shelf().clone();
     store.shelf().run_io(move || shelf.trust_replica(node_id)).await
 }
 
-/// A command that no node proposes, behind the one that opens a session for it. Terms only grow, so each time it is a later one.
+/// An internal command, preceded by the one that opens its session. Terms only grow, so each recovery gets a newer session.
 fn commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
     let request = RequestId {
         node: NOBODY,

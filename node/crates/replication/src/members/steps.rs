@@ -1,13 +1,13 @@
-//! Bringing the members of a group to what they ought to be, one step at a time, by whoever leads it (DESIGN D7).
+//! Reconciles a group's members with the target membership, one step at a time, on the leader (DESIGN D7).
 //!
 //! Invariants
-//! - A replica gets a vote only after it has applied an entry that was proposed for it, and its state there is that of
-//!   everybody else who answers.
-//! - Every step names the membership that it was decided on: two who decide at once do not undo each other.
-//! - A joint membership that a dead leader left behind is finished by the same step that would have made it.
-//! - No step here leaves a group with fewer voters.
-//! - Members are what they ought to be only once that is committed: whoever is replaced ends then for good, and could be the only
-//!   one that has the entry which lets the others go on without it.
+//! - A replica gets a vote only after it has applied an entry proposed for this purpose, and its state at that entry equals that
+//!   of every other replica that answers.
+//! - Every step names the membership that it is based on, so concurrent decisions do not undo each other.
+//! - The step that creates a joint membership also completes one that a dead leader left behind.
+//! - No step reduces the number of voters.
+//! - The target counts as reached only once it is committed. The replaced replica then stops permanently, and before the commit
+//!   it could hold the only copy of the entry that removes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -21,56 +21,56 @@ use crate::limits::{BEHIND_MAX, MEMBERS_MS};
 use crate::replicas::{Replica, ReplicaStatus};
 use crate::types::{GroupTypes, Membership, ReplicaPlace, StoredMembership};
 
-/// How near a group's members are to what they ought to be.
+/// The progress of a membership reconciliation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mending {
-    /// The group is led from elsewhere: whoever leads it sees to it.
+    /// Another node leads the group and is responsible.
     Elsewhere,
-    /// A step was done, or something is waited for.
+    /// A step was taken, or the leader is waiting.
     UnderWay,
-    /// They are what they ought to be.
+    /// The members match the target.
     Done,
     /// The change of votes with this number is over, and these replicas vote.
     Voting(u64, BTreeSet<ReplicaId>),
 }
 
-/// Why a step was not done.
+/// Why a membership step failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MendError {
-    /// The group did not take it; trying again later may help.
+    /// The group did not accept it. A later retry may succeed.
     #[error("group {group} did not change its members: {reason}")]
     NotTaken {
         /// The group.
         group: GroupId,
-        /// What stood in the way.
+        /// The cause.
         reason: String,
     },
-    /// Replicas have different states at the same entry, so that none of them gets a vote.
+    /// Replicas have different states at the same entry, so none of them is promoted.
     #[error("the replicas of group {group} differ at entry {}: {:?}", .comparison.index, .comparison.digests)]
     Differ {
         /// The group.
         group: GroupId,
-        /// Who has what.
+        /// Each replica's digest.
         comparison: Comparison,
     },
 }
 
-/// What brings a membership nearer to the wanted one.
+/// The next step towards the target membership.
 #[derive(Debug, PartialEq, Eq)]
 enum Step {
-    /// These get the log, without a vote.
+    /// Add these as learners.
     TakeIn(BTreeMap<ReplicaId, ReplicaPlace>),
-    /// From now on these vote, and nobody else.
+    /// Make exactly these the voters.
     Vote(BTreeSet<ReplicaId>),
-    /// These are no longer members.
+    /// Remove these members.
     LetGo(BTreeSet<ReplicaId>),
-    /// None yet. Somebody was given up on the way to a seat: what is wanted will say who has it.
+    /// No step yet. An incoming replica was retired, and a later target will name the seat's holder.
     Wait,
     Nothing,
 }
 
-/// The wanted members as far as there can be any now: where one is lost, a lost one keeps the seat that has it, whichever that
-/// is, until somebody is there to take it. So a loss never changes how many votes are a majority.
+/// Adjusts the target members for losses. For each lost target member, a lost current member keeps its seat until a successor can
+/// take it. A loss therefore never changes the quorum size.
 fn possible(now: &Membership, wanted: &Members, is_lost: impl Fn(&ReplicaId) -> bool) -> Members {
     let (lost, mut members): (Members, Members) = wanted.clone().into_iter().partition(|(id, _)| is_lost(id));
     let voters: BTreeSet<_> = now.voter_ids().collect();
@@ -124,7 +124,7 @@ pub(super) async fn commit<C: GroupTypes>(
     based_on: &StoredMembership,
 ) -> Result<(), MendError> {
     let group = leader.group();
-    tracing::info!(%group, ?change, "members change");
+    tracing::info!(%group, ?change, "changing the group's members");
     let changed = leader.change_members(change, retain, *based_on.log_id());
     let outcome = C::timeout(Duration::from_millis(MEMBERS_MS), changed).await;
     let outcome = outcome.unwrap_or_else(|_| Err("it is not committed yet".to_owned()));
@@ -150,7 +150,7 @@ impl<C: GroupTypes> Groups<C> {
                 let is_committed = based_on
                     .log_id()
                     .is_none_or(|id| leader.has_applied(LogIndex(id.index)));
-                // A leader that has removed itself hands over a moment later. "Done" would get it ended before that.
+                // A leader that has removed itself transfers leadership a moment later. `Done` would get it stopped before that.
                 let is_member = now.get_node(&leader.id()).is_some();
                 return Ok(if is_committed && is_member {
                     Mending::Done
@@ -184,12 +184,12 @@ impl<C: GroupTypes> Groups<C> {
         leader.map(|leader| near(&leader.status())).unwrap_or_default()
     }
 
-    /// Whether replicas have all that their group has committed, and the same state.
+    /// Whether the replicas have all committed entries and the same state.
     pub(super) async fn are_complete(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MendError> {
         let status = leader.status();
         let near = near(&status);
         let is_near = |id| near.contains(id);
-        // Comparing has everybody read all of the state: not for one that cannot answer.
+        // A comparison makes every replica read its whole state, so skip it if a new member cannot answer.
         let health = self.peers.health().clone();
         let is_away = |(id, place, _): &(ReplicaId, ReplicaPlace, Votes)| new.contains(id) && health.is_bad(*place);
         if !new.iter().all(is_near) || status.members.iter().any(is_away) {
@@ -211,10 +211,10 @@ impl<C: GroupTypes> Groups<C> {
         let answered = |id: &ReplicaId| comparison.digests.contains_key(id);
         match answered(&leader.id()) && new.iter().all(answered) {
             true => Ok(true),
-            // Not asked again at once, since all of them would read everything again.
+            // An error prevents an immediate retry, which would make all replicas read their whole state again.
             false => Err(MendError::NotTaken {
                 group,
-                reason: "a new member does not say what it has".to_owned(),
+                reason: "a new member did not report its digest".to_owned(),
             }),
         }
     }
@@ -280,7 +280,7 @@ mod tests {
             )
         };
         assert_eq!(step(&[1, 2, 3], &[1, 2, 3], &[3]), Step::Nothing);
-        // 4 had come for 3 and was lost before anybody noted that it votes.
+        // 4 replaced 3 and was lost before its promotion was recorded.
         assert_eq!(step(&[1, 2, 4], &[1, 2, 3], &[3, 4]), Step::Nothing);
         let taken_in = Step::TakeIn([(ReplicaId(5), place(5))].into());
         assert_eq!(step(&[1, 2, 4], &[1, 2, 5], &[3, 4]), taken_in);
@@ -292,11 +292,11 @@ mod tests {
         let now = membership(&[&[1, 2, 3, 4, 5]], &[1, 2, 3, 4, 5, 6]);
         let wanted_now = possible(&now, &wanted(&[1, 2, 3, 6, 5], &[]), |id| [4, 5].contains(&id.0));
         assert_eq!(next_step(&now, &wanted_now), Step::Vote(ids(&[1, 2, 3, 5, 6])));
-        // 4 was given up on its way to the seat of 3, which has it still.
+        // 4 was retired before it took the seat of 3, so 3 still holds it.
         let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 4]);
         let wanted_now = possible(&now, &wanted(&[1, 2, 4], &[]), |id| id.0 == 4);
         assert_eq!(next_step(&now, &wanted_now), Step::Wait);
-        // An administrator has it go on from 1 alone.
+        // An administrator recovers the group from 1 alone.
         assert_eq!(step(&[1], &[1, 2, 3], &[2, 3]), Step::Nothing);
     }
 

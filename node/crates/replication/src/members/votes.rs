@@ -1,4 +1,4 @@
-//! Gives two replicas of a group their votes, or takes them, in one joint change. `docs/developer/seats.md` has the invariants.
+//! Promotes or demotes two replicas of a group in one joint change. `docs/developer/seats.md` has the invariants.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +29,7 @@ impl<C: GroupTypes> Groups<C> {
         let target: BTreeSet<ReplicaId> = places.keys().copied().collect();
         let (voters, begins) = match now.get_joint_config().as_slice() {
             [voters] if *voters == target || wanted.change.is_called_off => {
-                // An entry that changes nothing. It proves that this replica still leads, and voids what others have decided.
+                // A no-op entry proves that this replica still leads, and invalidates other leaders' pending decisions.
                 commit(&leader, ChangeMembers::AddNodes(BTreeMap::new()), true, &based_on).await?;
                 return Ok(Mending::Voting(wanted.change.number, voters.clone()));
             }
@@ -37,7 +37,7 @@ impl<C: GroupTypes> Groups<C> {
             _ => (target, true),
         };
         if !voters.contains(&leader.id()) {
-            // openraft would let this replica go on leading as a learner.
+            // openraft would let this replica keep leading as a learner.
             let stays = |place| voters.iter().any(|id| now.get_node(id) == Some(&place));
             let is_unfit = self.peers.unfit_to_lead();
             leader

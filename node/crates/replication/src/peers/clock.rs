@@ -1,16 +1,16 @@
-//! Whether this node's clock may be trusted, and what time its leaders stamp (DESIGN D5).
+//! Decides whether this node's clock is trusted, and which time its leaders stamp on entries (DESIGN D5).
 //!
-//! A node keeps a *timeline*: its wall clock as long as that goes on steadily, judged by the monotonic clock; over a jump
-//! it goes on as before. The others' timelines come with their liveness frames, and are remembered as a difference to
-//! the monotonic clock, so that a step of the own clock shows at once.
+//! A node keeps a *timeline*. It follows the wall clock while that advances steadily against the monotonic clock, and ignores
+//! jumps. Other nodes' timelines arrive in liveness frames. They are stored as offsets from the monotonic clock, so that a step
+//! of the local clock shows immediately.
 //!
 //! Invariants
-//! - A jump of more than [`CLOCK_JUMP_MS`] does not reach log time, so nothing expires by it, until half of the other
-//!   nodes show the new time too, or it has been steady for [`CLOCK_ACCEPT_MS`].
-//! - A node more than [`CLOCK_OFF_MS`] off the median does not lead; what it stamps meanwhile is the median.
-//! - With two clocks that differ nobody can tell which is wrong, so neither is off.
+//! - A jump of more than [`CLOCK_JUMP_MS`] affects neither log time nor expiry until half of the other nodes also show the new
+//!   time, or it has been steady for [`CLOCK_ACCEPT_MS`].
+//! - A node more than [`CLOCK_OFF_MS`] off the median does not lead. Meanwhile it stamps the median.
+//! - With only two clocks that differ, the wrong one is unknown, so neither counts as off.
 //!
-//! Everything here is a function of what it is told: both clocks come from outside.
+//! This module is pure: the caller supplies both clocks.
 
 use std::collections::BTreeMap;
 
@@ -18,13 +18,13 @@ use mail_model::NodeId;
 
 use crate::limits::{CLOCK_ACCEPT_MS, CLOCK_JUMP_MS, CLOCK_OFF_MS, CLOCK_SAMPLE_MS};
 
-/// The wall clock, for log time alone. Behind a trait since it may be wrong, and in tests is.
+/// The wall clock, used only for log time. It is a trait so that tests can supply a wrong one.
 pub trait Clock: Send + Sync + 'static {
     /// Milliseconds since 1970.
     fn now_ms(&self) -> u64;
 }
 
-/// The clock of the system.
+/// The system clock.
 pub struct SystemClock;
 
 impl Clock for SystemClock {
@@ -37,27 +37,27 @@ impl Clock for SystemClock {
 /// Both clocks at one instant.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Instants {
-    /// Milliseconds since some start that never changes while the node runs.
+    /// Milliseconds since an epoch that is fixed while the node runs.
     pub(crate) mono_ms: u64,
     /// Milliseconds since 1970, if the clock is right.
     pub(crate) wall_ms: u64,
 }
 
-/// How a node's clock is.
+/// The status of a node's clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClockStatus {
     /// How far it is ahead of the median of the nodes' clocks, in milliseconds; negative when behind.
     pub ahead_ms: i64,
-    /// So far that this node does not lead.
+    /// The offset is so large that this node does not lead.
     pub is_off: bool,
-    /// By how much it jumped, in milliseconds, while that is not accepted: nothing expires by it.
+    /// The size of a jump that is not yet accepted, in milliseconds. Expiry ignores the jump.
     pub jumped_ms: Option<i64>,
 }
 
-/// What is known of another node's timeline.
+/// A sample of another node's timeline.
 #[derive(Clone, Copy, Debug)]
 struct Sample {
-    /// Its timeline less our monotonic clock.
+    /// Its timeline minus the local monotonic clock.
     offset_ms: i64,
     at_mono_ms: u64,
 }
@@ -65,17 +65,17 @@ struct Sample {
 /// A jump that is not accepted.
 #[derive(Clone, Copy, Debug)]
 struct Jump {
-    /// The new clock less the monotonic one, followed as long as it is steady.
+    /// The new clock minus the monotonic clock, updated while it stays steady.
     wall_offset_ms: i64,
     since_mono_ms: u64,
 }
 
-/// See the module.
+/// Tracks this node's timeline and compares it with those of the other nodes.
 #[derive(Debug)]
 pub(crate) struct ClockJudge {
-    /// Other nodes there are.
+    /// The number of other nodes.
     pub(super) others: usize,
-    /// The timeline less the monotonic clock.
+    /// The timeline minus the monotonic clock.
     offset_ms: Option<i64>,
     jump: Option<Jump>,
     samples: BTreeMap<NodeId, Sample>,
@@ -130,7 +130,7 @@ impl ClockJudge {
         }
     }
 
-    /// Nodes, this one not among them, whose clocks are off the median.
+    /// The other nodes whose clocks are off the median.
     pub(crate) fn others_off(&mut self, now: Instants) -> Vec<NodeId> {
         let own = self.follow(now);
         let median = own.saturating_sub(self.ahead_of_median(own, now.mono_ms));
@@ -142,7 +142,7 @@ impl ClockJudge {
             .collect()
     }
 
-    /// Takes a look at the own clock; returns the timeline less the monotonic clock.
+    /// Samples the local clock. Returns the timeline minus the monotonic clock.
     fn follow(&mut self, now: Instants) -> i64 {
         let seen = signed(now.wall_ms).saturating_sub(signed(now.mono_ms));
         let before = *self.offset_ms.get_or_insert(seen);
@@ -168,7 +168,7 @@ impl ClockJudge {
         before
     }
 
-    /// Half of the other nodes show this time.
+    /// Whether at least half of the other nodes show this time.
     fn others_agree(&self, offset_ms: i64, mono_ms: u64) -> bool {
         let agrees =
             |sample: &&Sample| is_fresh(sample, mono_ms) && sample.offset_ms.abs_diff(offset_ms) <= CLOCK_OFF_MS;
@@ -176,7 +176,7 @@ impl ClockJudge {
         agreeing > 0 && agreeing * 2 >= self.others
     }
 
-    /// How far `own` is ahead of the median of all clocks; nothing as long as it lies between the middle two.
+    /// How far `own` is ahead of the median of all clocks. Zero if it lies between the middle two.
     fn ahead_of_median(&self, own: i64, mono_ms: u64) -> i64 {
         let fresh = self.samples.values().filter(|sample| is_fresh(sample, mono_ms));
         let mut all: Vec<_> = fresh.map(|sample| sample.offset_ms).chain([own]).collect();
@@ -205,7 +205,7 @@ mod tests {
         NodeId([number; 16])
     }
 
-    /// One of three, the others being right.
+    /// One of three nodes. The other two have correct clocks.
     fn one_of_three() -> ClockJudge {
         let mut judge = ClockJudge::new(2);
         judge.timeline_ms(at(0, DAY_ONE));
@@ -242,7 +242,7 @@ mod tests {
         let mut judge = one_of_three();
         judge.heard(node(3), 0, DAY_ONE + 7_000);
         assert_eq!(judge.others_off(at(0, DAY_ONE)), [node(3)]);
-        // The own clock is the odd one.
+        // The local clock is the outlier.
         judge.heard(node(2), 0, DAY_ONE + 7_000);
         assert!(judge.others_off(at(0, DAY_ONE)).is_empty());
     }
@@ -306,7 +306,7 @@ mod tests {
     }
 
     proptest::proptest! {
-        /// Whatever one clock of three shows, what its node stamps stays with the others.
+        /// Whatever one of three clocks shows, its node's timestamps stay close to the other two.
         #[test]
         fn one_wrong_clock_of_three_moves_no_stamp(steps in proptest::collection::vec((1_u64..2_000, -20_000_000_i64..20_000_000), 1..60)) {
             let mut judge = ClockJudge::new(2);

@@ -1,4 +1,4 @@
-//! An instant by which a call must have ended, on whichever clock the runtime has.
+//! Deadlines and retry backoff, on the runtime's clock.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use openraft::type_config::TypeConfigExt;
 use crate::limits::{ATTEMPT_MS, RETRY_MS_MAX, RETRY_MS_MIN};
 use crate::types::{GroupTypes, InstantOf};
 
-/// See the module.
+/// The instant by which a call must finish.
 pub(crate) struct Deadline<C: GroupTypes>(InstantOf<C>);
 
 impl<C: GroupTypes> Clone for Deadline<C> {
@@ -24,17 +24,17 @@ impl<C: GroupTypes> Deadline<C> {
         Self(C::now() + within)
     }
 
-    /// This much earlier.
+    /// A deadline that is `by` earlier.
     pub(crate) fn earlier_by(self, by: Duration) -> Self {
         Self(self.0 - by)
     }
 
-    /// Zero once it is over.
+    /// The remaining time, or zero once expired.
     pub(crate) fn left(self) -> Duration {
         self.0.saturating_duration_since(C::now())
     }
 
-    /// The time for one attempt at one node.
+    /// The timeout for one attempt at one node.
     pub(crate) fn for_attempt(self) -> Duration {
         self.left().min(Duration::from_millis(ATTEMPT_MS))
     }
@@ -44,11 +44,11 @@ impl<C: GroupTypes> Deadline<C> {
     }
 }
 
-/// Pauses between attempts: each a quarter of the time so far, so that whoever waits for a new leader waits hardly longer than
-/// it takes; bounded, and jittered by half, so that many who fail together do not come back together.
+/// Retry backoff. Each delay is about a quarter of the time so far, so a caller resumes soon after a new leader is elected.
+/// Delays are capped, and jittered by half so that callers that fail together do not retry together.
 pub(crate) struct Pauses {
     next_ms: u64,
-    /// Different for every caller; its bits give the jitter.
+    /// The jitter seed, different for every caller.
     seed: u64,
 }
 
@@ -60,7 +60,7 @@ impl Pauses {
         }
     }
 
-    /// The next pause.
+    /// The next delay.
     pub(crate) fn next(&mut self) -> Duration {
         let full = self.next_ms;
         self.next_ms = (full + full / 4 + 1).min(RETRY_MS_MAX);
@@ -72,7 +72,7 @@ impl Pauses {
         Duration::from_millis(full / 2 + (self.seed >> 33) % (full / 2 + 1))
     }
 
-    /// After news, which may make the next attempt succeed at once.
+    /// Resets the backoff after a change that may let the next attempt succeed immediately.
     pub(crate) fn reset(&mut self) {
         self.next_ms = RETRY_MS_MIN;
     }

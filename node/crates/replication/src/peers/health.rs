@@ -1,6 +1,6 @@
-//! What is out of order in the cluster, as far as this node knows.
+//! This node's view of cluster health.
 //!
-//! Everything here is a function of what it is told.
+//! This module is pure: the caller supplies all observations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,24 +9,23 @@ use placement::{Condition, Drain, Room, Spot};
 
 use crate::types::ReplicaPlace;
 
-/// What this node knows to be out of order.
+/// The unhealthy nodes and shelves known to this node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Health {
     /// Nodes that do not answer.
     pub dead: BTreeSet<NodeId>,
-    /// Shelves that their nodes say are bad.
+    /// Shelves that their nodes report as failed.
     pub bad_shelves: BTreeMap<NodeId, BTreeSet<ShelfId>>,
     /// Shelves of this node that have failed.
     pub own_bad_shelves: BTreeSet<ShelfId>,
-    /// Shelves that have not enough room for everything, as their nodes, this one among them, say. What a dead node said last
-    /// still counts.
+    /// Shelves that their nodes, including this one, report as low on free space. A dead node's last report still counts.
     pub short_of_room: BTreeMap<NodeId, BTreeMap<ShelfId, Room>>,
-    /// Shelves that are in use and had better not lead, as their nodes, this one among them, say.
+    /// Shelves in use that their nodes, including this one, report as unfit to lead.
     pub unfit_shelves: BTreeMap<NodeId, BTreeSet<ShelfId>>,
 }
 
 impl Health {
-    /// Whether nothing at `place` can be relied on.
+    /// Whether the node or shelf of `place` has failed.
     #[must_use]
     pub fn is_bad(&self, place: ReplicaPlace) -> bool {
         self.dead.contains(&place.node)
@@ -37,7 +36,7 @@ impl Health {
                 .is_some_and(|shelves| shelves.contains(&place.shelf))
     }
 
-    /// Whether any group may have to be led from elsewhere.
+    /// Whether no node or shelf is failed or unfit, so that no group needs failover.
     pub(crate) fn is_all_in_order(&self) -> bool {
         self.dead.is_empty()
             && self.own_bad_shelves.is_empty()
@@ -45,14 +44,14 @@ impl Health {
             && self.unfit_shelves.is_empty()
     }
 
-    /// Whether what is at `place` had better not lead: it is bad, or its node says so.
+    /// Whether a replica at `place` should not lead: it has failed, or its node reports it as unfit.
     #[must_use]
     pub fn is_unfit(&self, place: ReplicaPlace) -> bool {
         let unfit = self.unfit_shelves.get(&place.node);
         self.is_bad(place) || unfit.is_some_and(|shelves| shelves.contains(&place.shelf))
     }
 
-    /// How much room there is at `place`.
+    /// The free-space class at `place`.
     #[must_use]
     pub fn room(&self, place: ReplicaPlace) -> Room {
         let shelves = self.short_of_room.get(&place.node);
@@ -60,7 +59,7 @@ impl Health {
         room.copied().unwrap_or_default()
     }
 
-    /// How each of the `spots` is, for the planner.
+    /// The condition of each of the `spots`, for the planner.
     pub fn conditions(&self, spots: &[Spot], drain: impl Fn(ShelfId) -> Option<Drain>) -> BTreeMap<ShelfId, Condition> {
         let condition = |place| Condition {
             is_away: self.is_bad(place),
@@ -71,14 +70,14 @@ impl Health {
         spots.iter().map(|spot| (spot.shelf, condition(spot.place()))).collect()
     }
 
-    /// Whether so many of a group's voters have room that they can commit what makes it grow (DESIGN D12).
+    /// Whether a majority of a group's voters has the space to commit commands that grow it (DESIGN D12).
     pub(crate) fn has_space(&self, members: impl IntoIterator<Item = (ReplicaPlace, Votes)>) -> bool {
         let members = members.into_iter();
         is_majority(members.map(|(place, votes)| (votes, self.room(place) < Room::NoGrowth)))
     }
 
-    /// Whether a group had better give up what it can spare: most of its voters are one mark before refusing growth, or one that
-    /// still works is one mark before it stops.
+    /// Whether a group should free what it can: most of its voters are one threshold from rejecting growth, or a working voter is
+    /// one threshold from stopping.
     pub(crate) fn fills_up(&self, members: &[(ReplicaPlace, Votes)]) -> bool {
         let has_room = |(place, votes): &(ReplicaPlace, Votes)| (*votes, self.room(*place) < Room::NoLeaders);
         let is_about_to_stop = |(place, votes): &(ReplicaPlace, Votes)| {
@@ -87,22 +86,22 @@ impl Health {
         !is_majority(members.iter().map(has_room)) || members.iter().any(is_about_to_stop)
     }
 
-    /// Takes note of which of a node's shelves are short of room. Returns whether that is news.
+    /// Records which of a node's shelves are low on space. Returns whether that changed.
     pub(crate) fn set_rooms(&mut self, node: NodeId, short_of_room: Vec<(ShelfId, Room)>) -> bool {
         replace(&mut self.short_of_room, node, short_of_room)
     }
 
-    /// Takes note of which of a node's shelves had better not lead. Returns whether that is news.
+    /// Records which of a node's shelves should not lead. Returns whether that changed.
     pub(crate) fn set_unfit(&mut self, node: NodeId, unfit_shelves: Vec<ShelfId>) -> bool {
         replace(&mut self.unfit_shelves, node, unfit_shelves)
     }
 
-    /// Takes note of which of a node's shelves are bad. Returns whether that is news.
+    /// Records which of a node's shelves have failed. Returns whether that changed.
     pub(crate) fn set_bad(&mut self, node: NodeId, bad_shelves: Vec<ShelfId>) -> bool {
         replace(&mut self.bad_shelves, node, bad_shelves)
     }
 
-    /// Takes note of whether a node answers. Returns whether that is news.
+    /// Records whether a node is dead. Returns whether that changed.
     pub(crate) fn set_dead(&mut self, node: NodeId, is_dead: bool) -> bool {
         if is_dead {
             self.dead.insert(node)
@@ -112,7 +111,7 @@ impl Health {
     }
 }
 
-/// Replaces what is known of a node's shelves. Returns whether that is news.
+/// Replaces a node's entry in `known`. Returns whether it changed.
 fn replace<S, T>(known: &mut BTreeMap<NodeId, S>, node: NodeId, shelves: Vec<T>) -> bool
 where
     S: FromIterator<T> + PartialEq,

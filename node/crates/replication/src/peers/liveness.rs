@@ -1,5 +1,5 @@
-//! Signs of life (DESIGN D13): one small frame per node pair goes round every [`LIVENESS_MS`], and at once when there is news of
-//! a shelf. It says how the sender's shelves are, and its answer what time it is there.
+//! Failure detection (DESIGN D13). Each node sends each other node a small frame every [`LIVENESS_MS`], and immediately when a
+//! shelf's status changes. The frame reports the sender's shelves, and the reply carries the receiver's time.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -17,12 +17,12 @@ use crate::transport::Class;
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Peers<C> {
-    /// Asks another node for signs of life from now on. Ends with this value, or with `wanted`.
+    /// Starts probing another node. The task exits when this value or `wanted` is dropped.
     pub(super) fn watch(self: &Arc<Self>, node: NodeId, wanted: Weak<()>) {
         drop(C::spawn(watch(Arc::downgrade(self), node, wanted)));
     }
 
-    /// What this node tells the others of itself.
+    /// Encodes this node's liveness frame.
     fn signs_of_life(&self, health: &Health) -> Bytes {
         let short_of_room = health.short_of_room.get(&self.node).into_iter().flatten();
         let unfit_shelves = health.unfit_shelves.get(&self.node).into_iter().flatten();
@@ -34,7 +34,7 @@ impl<C: GroupTypes> Peers<C> {
         rpc::write_request(&row, &[])
     }
 
-    /// Takes note of another node's signs of life, and answers with this node's time.
+    /// Records another node's liveness frame, and replies with this node's time.
     pub(crate) fn hear(
         &self,
         from: NodeId,
@@ -59,7 +59,7 @@ impl<C: GroupTypes> Peers<C> {
 async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, wanted: Weak<()>) {
     let dead_after = Duration::from_millis(DEAD_AFTER_MS);
     let mut heard = C::now();
-    // What passes before the first answer is a start, not a silence.
+    // The time before the first reply is start-up and is not recorded as silence.
     let mut silences: Option<metrics::Histogram> = None;
     loop {
         let Some(peers) = peers.upgrade() else { return };
@@ -92,7 +92,7 @@ async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, wanted: Weak<
                 tracing::info!(%node, "node answers again");
             }
         }
-        // A shelf that fails is told at once: its groups wait for that.
+        // Report a shelf failure immediately, because failover of its groups depends on it.
         let news = peers.health.wait_for(|health| peers.signs_of_life(health) != told);
         let _ = C::timeout(Duration::from_millis(LIVENESS_MS), news).await;
     }

@@ -1,15 +1,15 @@
-//! The nodes of the cluster as this one sees them, itself among them: how they are reached, whether they answer, and how their
-//! shelves and clocks are.
+//! This node's view of all cluster nodes, including itself: how to reach them, whether they answer, and the status of their
+//! shelves and clocks.
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | [`Health`]: dead nodes; bad, full and unfit shelves | liveness frames, and what this node says of its own shelves | whoever asks a node, or judges a leader |
-//! | [`Timeline`]: this node's time and what the others show | liveness frames | whoever proposes a command; who leads |
-//! | [`Lines`]: AppendEntries that wait for a frame | the leaders here | the frames that carry them |
+//! | [`Health`]: dead nodes; bad, full and unfit shelves | liveness frames, and this node's reports of its own shelves | request routing and failover |
+//! | [`Timeline`]: this node's time and that of the others | liveness frames | proposals and the choice of leaders |
+//! | [`Lines`]: AppendEntries that wait for a frame | local leaders | the frames that carry them |
 //!
 //! Invariants
-//! - A node asks itself as it asks others, through the same handler.
-//! - A wrong verdict here costs an election and nothing else: elections decide, as always in Raft.
+//! - A node's requests to itself go through the same handler as those from other nodes.
+//! - Raft elections decide leadership. A wrong health verdict here only costs an election.
 //!
 //! Must not know: replicas, groups.
 
@@ -43,22 +43,22 @@ pub use self::clock::{Clock, ClockStatus, SystemClock};
 pub(crate) use self::deadline::{Deadline, Pauses};
 pub use self::health::Health;
 
-/// See the module.
+/// Sends requests to the cluster's nodes, and tracks their health and clocks.
 pub(crate) struct Peers<C: GroupTypes> {
     node: NodeId,
     transport: OnceLock<Arc<dyn Transport>>,
-    /// What answers on this node.
+    /// This node's request handler.
     own: OnceLock<Weak<dyn Handler>>,
     others: Mutex<Others>,
     health: Watched<Health>,
     timeline: Timeline<C>,
     lines: Lines,
-    /// How long the last liveness frame to each node took, if it got an answer.
+    /// The round trip of the last liveness frame to each node, if it was answered.
     round_trips: Watched<BTreeMap<NodeId, Duration>>,
 }
 
 impl<C: GroupTypes> Peers<C> {
-    /// A cluster of `node` and so many `others`, none of which can be reached yet.
+    /// A cluster of `node` and `others` further nodes, none of them reachable yet.
     pub(crate) fn new(node: NodeId, others: usize, clock: Arc<dyn Clock>) -> Self {
         Self {
             node,
@@ -72,12 +72,12 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
-    /// Has this node's own questions answered. Only the first call counts.
+    /// Sets the handler for this node's requests to itself. Only the first call has an effect.
     pub(crate) fn answer_by(&self, own: Weak<dyn Handler>) {
         let _ = self.own.set(own);
     }
 
-    /// Gives it the network. Only the first call counts.
+    /// Sets the transport. Only the first call has an effect.
     pub(crate) fn connect(&self, transport: Arc<dyn Transport>) {
         let _ = self.transport.set(transport);
     }
@@ -87,12 +87,12 @@ impl<C: GroupTypes> Peers<C> {
         self.node
     }
 
-    /// This node's time, and how it is next to that of the others.
+    /// This node's time and its offset from the others.
     pub(crate) fn timeline(&self) -> &Timeline<C> {
         &self.timeline
     }
 
-    /// How far away another node is; the longest time if it does not answer.
+    /// The round-trip time to another node, or `Duration::MAX` if it does not answer.
     pub(crate) fn round_trip(&self, node: NodeId) -> Duration {
         self.round_trips.borrow().get(&node).copied().unwrap_or(Duration::MAX)
     }
@@ -102,7 +102,7 @@ impl<C: GroupTypes> Peers<C> {
         node == self.node || self.round_trip(node) <= Duration::from_millis(NEAR_MS)
     }
 
-    /// Asks a node, which may be this one.
+    /// Sends a request to a node, which may be this one.
     pub(crate) async fn call(
         &self,
         to: NodeId,
@@ -122,7 +122,7 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
-    /// Asks the node of a place. Ends early when node or shelf is found to be out of order.
+    /// Sends a request to the node of `place`. Fails early if that node or shelf is found to have failed.
     pub(crate) async fn call_place(
         &self,
         place: ReplicaPlace,
@@ -134,32 +134,32 @@ impl<C: GroupTypes> Peers<C> {
             biased;
             answer = self.call(place.node, class, frame, within) => answer,
             () = self.health.wait_for(|health| health.is_bad(place)) => {
-                Err(TransportError::NoReply(place.node, "its node or shelf is out of order".to_owned()))
+                Err(TransportError::NoReply(place.node, "its node or shelf has failed".to_owned()))
             }
         }
     }
 
-    /// What is known to be out of order now. Not to be held for long, and not across a wait.
+    /// Locks the current health. Hold the guard briefly, and never across an await.
     pub(crate) fn health(&self) -> MutexGuard<'_, Health> {
         self.health.borrow()
     }
 
-    /// Waits until something else is out of order than is `known`. Cancel safe.
+    /// Waits until the health differs from `known`. Cancel safe.
     pub(crate) async fn wait_for_news(&self, known: &Health) {
         self.health.wait_for(|health| health != known).await;
     }
 
-    /// Takes note of which shelves of this node are short of room.
+    /// Records which local shelves are low on space.
     pub(crate) fn set_short_of_room(&self, shelves: Vec<(ShelfId, Room)>) {
         self.health.modify(|health| health.set_rooms(self.node, shelves));
     }
 
-    /// Takes note of which shelves of this node had better not lead.
+    /// Records which local shelves should not lead.
     pub(crate) fn set_unfit_shelves(&self, shelves: Vec<ShelfId>) {
         self.health.modify(|health| health.set_unfit(self.node, shelves));
     }
 
-    /// Takes note of whether a shelf of this node can be used.
+    /// Records whether a local shelf is usable.
     pub(crate) fn set_own_shelf(&self, shelf: ShelfId, is_bad: bool) {
         self.health.modify(|health| match is_bad {
             true => health.own_bad_shelves.insert(shelf),
@@ -167,14 +167,14 @@ impl<C: GroupTypes> Peers<C> {
         });
     }
 
-    /// Who had better not lead: for its clock, or for its shelf or node.
+    /// A predicate for locations that should not lead because of their clock, shelf or node.
     pub(crate) fn unfit_to_lead(&self) -> impl Fn(ReplicaPlace) -> bool + Send + Sync + use<C> {
         let (health, off) = (self.health().clone(), self.timeline.nodes_off(self.node));
         move |place| health.is_unfit(place) || off.contains(&place.node)
     }
 }
 
-/// The network as replicas see it. Holds nothing alive.
+/// The transport that replicas use. It holds only a weak reference.
 pub(crate) struct Outgoing<C: GroupTypes>(pub(crate) Weak<Peers<C>>);
 
 impl<C: GroupTypes> Transport for Outgoing<C> {

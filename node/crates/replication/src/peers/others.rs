@@ -1,6 +1,6 @@
-//! Which other nodes there are: those that this node watches, and strangers that watch this node.
+//! The set of other nodes: those that this node probes, and unknown nodes that probe this one.
 //!
-//! A stranger has joined while this node was away. It may be the only way to the directory.
+//! An unknown node joined while this node was unavailable. It may be the only route to the directory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, MutexGuard, PoisonError};
@@ -10,10 +10,10 @@ use mail_model::NodeId;
 use super::Peers;
 use crate::types::GroupTypes;
 
-/// See the module.
+/// The known and unknown other nodes.
 #[derive(Default)]
 pub(super) struct Others {
-    /// The task that watches a node ends when the value is dropped.
+    /// Dropping a value stops the task that probes that node.
     nodes: BTreeMap<NodeId, Arc<()>>,
     is_watching: bool,
     strangers: BTreeSet<NodeId>,
@@ -25,7 +25,7 @@ impl<C: GroupTypes> Peers<C> {
         self.others.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Says which nodes there are. One that comes after [`Peers::watch_others`] counts as dead until it answers.
+    /// Sets the cluster's nodes. A node added after [`Peers::watch_others`] counts as dead until it answers.
     pub(crate) fn set_nodes(self: &Arc<Self>, mut nodes: BTreeSet<NodeId>) {
         nodes.remove(&self.node);
         self.timeline.set_others(nodes.len());
@@ -42,7 +42,7 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
-    /// Asks the other nodes for signs of life from now on.
+    /// Starts probing the other nodes.
     pub(crate) fn watch_others(self: &Arc<Self>) {
         let mut others = self.lock_others();
         others.is_watching = true;
@@ -71,13 +71,13 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
-    /// All other nodes, strangers included.
+    /// All other nodes, including unknown ones.
     pub(crate) fn others(&self) -> BTreeSet<NodeId> {
         let others = self.lock_others();
         others.nodes.keys().chain(&others.strangers).copied().collect()
     }
 
-    /// Another node that is not dead; the next one with each call.
+    /// Picks another live node, round robin.
     pub(crate) fn next_other(&self) -> Option<NodeId> {
         let mut alive = self.others();
         alive.retain(|node| !self.health().dead.contains(node));

@@ -1,14 +1,14 @@
-//! AppendEntries on their way to other nodes. Those of many groups share a frame, and so a sync where they arrive.
+//! Batches outgoing AppendEntries. Requests of many groups share one frame, and so one sync on the receiver.
 //!
-//! | line | carries | frames under way |
+//! | queue | carries | frames in flight |
 //! |---|---|---|
 //! | to a node | heartbeats | [`BEAT_FRAMES_MAX`] |
 //! | to a shelf of a near node | small requests with entries | [`ENTRY_FRAMES_MAX`] |
 //!
 //! Invariants
-//! - A request that has no answer when those beside it have theirs is sent again, alone. So a replica that hangs costs no other one
-//!   its answer. Entries never wait for another shelf (P4).
-//! - Whoever ends a frame takes what has come meanwhile: nothing waits while no frame is under way.
+//! - A request that is unanswered when the rest of its batch is answered is resent on its own, so a stuck replica cannot block
+//!   the others' replies. Entries never wait for another shelf (P4).
+//! - The task that completes a frame sends the requests queued meanwhile, so no request waits while no frame is in flight.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -28,29 +28,29 @@ use crate::rpc::{self, ReplyRow};
 use crate::transport::{Class, ReplicaTransport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 
-/// A request that waits for a frame, and who waits for its answer.
+/// A queued request and the channel for its reply.
 type Request = (Bytes, oneshot::Sender<Result<Bytes, TransportError>>);
 
-/// What a frame carries. It is under way until the first part is dropped.
+/// The requests of one frame. The frame counts as in flight until the `Arc` is dropped.
 type Frame = (Arc<()>, Vec<Request>);
 
-/// Where a line leads: with a shelf if it carries entries.
+/// The destination of a queue. It includes a shelf if the queue carries entries.
 type Target = (NodeId, Option<ShelfId>);
 
 #[derive(Default)]
 struct Line {
-    /// Shared with every frame that is under way.
+    /// Cloned into every frame in flight, so the reference count counts them.
     under_way: Arc<()>,
     waiting: Vec<Request>,
 }
 
-/// See the module.
+/// The AppendEntries queues, one per destination.
 #[derive(Default)]
 pub(super) struct Lines(Mutex<BTreeMap<Target, Line>>);
 
 impl Lines {
-    /// The next frame of a line, once `request` has joined those that wait for it. `None` when nobody waits, or when as many frames
-    /// are under way as may be: then the first of them to end is followed by it.
+    /// Queues `request` and returns the next frame to send. Returns `None` if the queue is empty or the in-flight limit is
+    /// reached. At the limit, the first frame to complete sends the next one.
     fn next(&self, to: Target, request: Option<Request>) -> Option<Frame> {
         let mut lines = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let line = lines.entry(to).or_default();
@@ -58,7 +58,7 @@ impl Lines {
         if Arc::strong_count(&line.under_way) > to.1.map_or(BEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
             return None;
         }
-        // Else they would pile up while a node cannot be reached, and go before the new ones when it can.
+        // Drop abandoned requests. They would pile up while a node is unreachable, and delay new ones afterwards.
         line.waiting.retain(|(_, waiter)| !waiter.is_closed());
         if line.waiting.is_empty() {
             return None;
@@ -104,7 +104,7 @@ impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
     }
 }
 
-/// Sends a frame, and after it what has come meanwhile.
+/// Sends a frame, then the requests queued meanwhile.
 async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, frame: Frame, within: Duration) {
     let mut next = Some(frame);
     while let Some((under_way, requests)) = next {
@@ -115,7 +115,7 @@ async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, fra
         };
         for (waiter, answer) in waiters.into_iter().zip(answers) {
             if let Some(answer) = answer {
-                // Whoever gave up needs none.
+                // The caller may have stopped waiting.
                 let _ = waiter.send(answer);
             }
         }
@@ -124,7 +124,7 @@ async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, fra
     }
 }
 
-/// The answers to the requests of one frame, in order, as far as they are there.
+/// The replies to one frame's requests, in order. `None` marks a missing reply.
 fn answers_in(reply: &Bytes) -> Vec<Option<Result<Bytes, TransportError>>> {
     let answers = match rpc::read_reply(reply) {
         Ok((ReplyRow::Shared { lengths }, rest)) => rpc::shared_parts(&lengths, rest).unwrap_or_default(),

@@ -1,4 +1,4 @@
-//! This node's two clocks, and what the other nodes' clocks show (DESIGN D5). What follows from them is decided in `clock.rs`.
+//! This node's wall and monotonic clocks, and samples of the other nodes' clocks (DESIGN D5). `clock.rs` evaluates them.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,7 +12,7 @@ use super::clock::{Clock, ClockJudge, ClockStatus, Instants};
 use crate::limits::CLOCK_ROUND_TRIP_MS;
 use crate::types::{GroupTypes, InstantOf};
 
-/// See the module.
+/// The node's source of log time and clock status.
 pub(crate) struct Timeline<C: GroupTypes> {
     clock: Arc<dyn Clock>,
     judge: Mutex<ClockJudge>,
@@ -20,7 +20,7 @@ pub(crate) struct Timeline<C: GroupTypes> {
 }
 
 impl<C: GroupTypes> Timeline<C> {
-    /// Begins now, in a cluster with so many `others`.
+    /// Starts the timeline now, in a cluster with `others` further nodes.
     pub(super) fn new(clock: Arc<dyn Clock>, others: usize) -> Self {
         Self {
             clock,
@@ -29,7 +29,7 @@ impl<C: GroupTypes> Timeline<C> {
         }
     }
 
-    /// Says how many other nodes the cluster has now.
+    /// Sets the number of other nodes in the cluster.
     pub(super) fn set_others(&self, others: usize) {
         self.judge().others = others;
     }
@@ -45,32 +45,33 @@ impl<C: GroupTypes> Timeline<C> {
         }
     }
 
-    /// How long this node runs.
+    /// Time since this node started.
     pub(crate) fn uptime(&self) -> Duration {
         self.started.elapsed()
     }
 
-    /// The same in milliseconds.
+    /// The uptime in milliseconds.
     pub(super) fn mono_ms(&self) -> u64 {
         u64::try_from(self.uptime().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// Log time for what is proposed now, in milliseconds since 1970.
+    /// Log time for a new proposal, in milliseconds since 1970.
     pub(crate) fn stamp_ms(&self) -> u64 {
         self.judge().stamp_ms(self.instants())
     }
 
-    /// This node's time, for the others to compare theirs with, in milliseconds since 1970.
+    /// This node's time as reported to other nodes, in milliseconds since 1970.
     pub(super) fn now_ms(&self) -> u64 {
         self.judge().timeline_ms(self.instants())
     }
 
-    /// How this node's clock is, next to those of the others.
+    /// The status of this node's clock relative to the others.
     pub(crate) fn status(&self) -> ClockStatus {
         self.judge().status(self.instants())
     }
 
-    /// Takes note of another node's time, read in the middle of a round trip that began at `sent_ms` of [`Timeline::mono_ms`].
+    /// Records another node's time, assumed to be read midway through a round trip that began at `sent_ms` of
+    /// [`Timeline::mono_ms`].
     pub(super) fn compare(&self, node: NodeId, sent_ms: u64, their_ms: u64) {
         let round_trip_ms = self.mono_ms().saturating_sub(sent_ms);
         if round_trip_ms <= CLOCK_ROUND_TRIP_MS {
@@ -78,7 +79,7 @@ impl<C: GroupTypes> Timeline<C> {
         }
     }
 
-    /// Nodes whose clocks are off the median, `own` among them if this node's is.
+    /// Nodes whose clocks are off the median, including `own` if applicable.
     pub(super) fn nodes_off(&self, own: NodeId) -> BTreeSet<NodeId> {
         let now = self.instants();
         let mut judge = self.judge();

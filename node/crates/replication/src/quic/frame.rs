@@ -1,11 +1,11 @@
-//! How a request and a reply lie on their stream, and the codes by which a stream is broken off.
+//! The wire format of requests and replies, and the codes for resetting a stream.
 //!
-//! A request: version (1 byte), milliseconds that its caller waits (4), length (4), bytes. A reply: version (1), length
-//! (4), bytes. Numbers are big-endian. One request and its reply have a bidirectional stream for themselves.
+//! A request: version (1 byte), the caller's timeout in milliseconds (4), length (4), bytes. A reply: version (1), length (4),
+//! bytes. Numbers are big-endian. Each request and its reply use their own bidirectional stream.
 //!
 //! Invariants
-//! - A handler sees only requests that arrived whole.
-//! - A code below [`Code::TimedOut`] says that no handler has seen the request, and never will.
+//! - A handler sees only complete requests.
+//! - A code below [`Code::TimedOut`] means that no handler has seen the request, and none will.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +16,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::transport::Class;
 
-/// Version of the layout above. What the bytes mean is versioned by whoever writes them.
+/// Version of the layout above. The layer above versions the payload.
 pub(super) const VERSION: u8 = 1;
 
 const REQUEST_HEAD_LEN: usize = 9;
@@ -25,8 +25,8 @@ const REPLY_HEAD_LEN: usize = 5;
 /// Every class, in the order in which a server offers them.
 pub(super) const CLASSES: [Class; 3] = [Class::Vote, Class::Log, Class::Bulk];
 
-/// The application protocol of a connection, which fixes its class before a stream is opened. Release 66f3db8 has number 1 at its end:
-/// it would take commands that it does not know for broken ones, so no node of it gets a connection.
+/// The ALPN protocol of a connection, which fixes its class before any stream opens. Release 66f3db8 uses the suffix 1 and cannot
+/// connect, because it would treat unknown commands as corrupt.
 pub(super) const fn protocol(class: Class) -> &'static [u8] {
     match class {
         Class::Vote => b"holdfast-vote/2",
@@ -39,7 +39,7 @@ pub(super) fn class_of(name: &[u8]) -> Option<Class> {
     CLASSES.into_iter().find(|class| protocol(*class) == name)
 }
 
-/// The class as a label of metrics.
+/// The class as a metric label.
 pub(super) const fn label(class: Class) -> &'static str {
     match class {
         Class::Vote => "vote",
@@ -48,12 +48,12 @@ pub(super) const fn label(class: Class) -> &'static str {
     }
 }
 
-/// Why a stream or a connection was broken off. The numbers are part of the wire format; 0 is what QUIC says for
-/// streams that were dropped, and means nothing.
+/// Why a stream was reset or a connection closed. The numbers are part of the wire format. 0 is QUIC's code for dropped streams
+/// and carries no meaning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u32)]
 pub(super) enum Code {
-    /// Too many requests or bytes of this peer are being worked on.
+    /// This peer has too many requests or bytes in progress.
     Busy = 1,
     /// The request is over the limit of its class.
     TooLarge = 2,
@@ -67,9 +67,9 @@ pub(super) enum Code {
     ReplyTooLarge = 17,
     /// The handler failed.
     Failed = 18,
-    /// Nobody waits any longer.
+    /// The caller is no longer waiting.
     GivenUp = 19,
-    /// The node closes.
+    /// The node is shutting down.
     Closing = 32,
     /// The peer has made newer connections.
     Replaced = 33,
@@ -77,7 +77,7 @@ pub(super) enum Code {
     NotServed = 34,
     /// The cluster has removed the peer.
     Removed = 35,
-    /// The key that the peer has shown no longer counts.
+    /// The peer's key is no longer accepted.
     FormerKey = 36,
 }
 
@@ -86,7 +86,7 @@ impl Code {
         VarInt::from_u32(self as u32)
     }
 
-    /// Whether a broken-off stream means that no handler saw its request.
+    /// Whether a reset code means that no handler saw the request.
     pub(super) fn refuses(number: VarInt) -> bool {
         (1..u64::from(Self::TimedOut.number())).contains(&number.into_inner())
     }
@@ -107,7 +107,7 @@ pub(super) enum FrameError {
     Busy,
 }
 
-/// Bytes of frames that may be in memory at once.
+/// A limit on the frame bytes held in memory at once.
 #[derive(Clone)]
 pub(super) struct Budget {
     bytes: Arc<Semaphore>,
@@ -120,8 +120,8 @@ impl Budget {
         }
     }
 
-    /// Takes `len` bytes, or fails at once. Waiting would be wrong: what is not read fills the connection's window,
-    /// behind which the frames stand that would give bytes back.
+    /// Reserves `len` bytes or fails immediately. Waiting could deadlock: unread data fills the connection's window and blocks
+    /// the frames that would release bytes.
     fn take(&self, len: usize) -> Result<OwnedSemaphorePermit, FrameError> {
         let len = u32::try_from(len).map_err(|_| FrameError::Busy)?;
         self.bytes
@@ -131,14 +131,14 @@ impl Budget {
     }
 }
 
-/// A request as it was read.
+/// A decoded request header.
 #[derive(Debug)]
 pub(super) struct Request {
     pub(super) within: Duration,
     pub(super) len: usize,
 }
 
-/// The bytes before a request.
+/// Encodes a request header.
 pub(super) fn request_head(within: Duration, len: usize) -> Bytes {
     let mut head = BytesMut::with_capacity(REQUEST_HEAD_LEN);
     head.put_u8(VERSION);
@@ -147,7 +147,7 @@ pub(super) fn request_head(within: Duration, len: usize) -> Bytes {
     head.freeze()
 }
 
-/// The bytes before a reply.
+/// Encodes a reply header.
 pub(super) fn reply_head(len: usize) -> Bytes {
     let mut head = BytesMut::with_capacity(REPLY_HEAD_LEN);
     head.put_u8(VERSION);
@@ -155,12 +155,12 @@ pub(super) fn reply_head(len: usize) -> Bytes {
     head.freeze()
 }
 
-/// Both sides look at the class's limit, which is far below 4 GiB, before they write.
+/// Both sides check the class's limit, far below 4 GiB, before they write.
 fn length(len: usize) -> u32 {
     u32::try_from(len).unwrap_or(u32::MAX)
 }
 
-/// Reads a request's head.
+/// Reads a request header.
 pub(super) async fn read_request_head(stream: &mut RecvStream, limit: usize) -> Result<Request, FrameError> {
     let [version, w0, w1, w2, w3, l0, l1, l2, l3] = read_array::<REQUEST_HEAD_LEN>(stream).await?;
     let within = Duration::from_millis(u64::from(u32::from_be_bytes([w0, w1, w2, w3])));
@@ -168,7 +168,7 @@ pub(super) async fn read_request_head(stream: &mut RecvStream, limit: usize) -> 
     Ok(Request { within, len })
 }
 
-/// Reads a reply whole.
+/// Reads a complete reply.
 pub(super) async fn read_reply(stream: &mut RecvStream, limit: usize, budget: &Budget) -> Result<Bytes, FrameError> {
     let [version, l0, l1, l2, l3] = read_array::<REPLY_HEAD_LEN>(stream).await?;
     let len = checked(version, [l0, l1, l2, l3], limit)?;
@@ -208,7 +208,7 @@ pub(super) async fn read_bytes(
         let Some(chunk) = stream.read_chunk(len - whole.len(), true).await? else {
             return Err(FrameError::Short);
         };
-        // Copied always: a chunk keeps the receive buffer alive that it came in, and entries are kept for long.
+        // Always copy: a chunk pins its receive buffer, and entries are long-lived.
         if whole.is_empty() {
             whole.reserve(len);
         }

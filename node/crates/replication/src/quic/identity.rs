@@ -1,8 +1,8 @@
-//! Who a peer is: its certificate carries the node id as DNS name `<id>.node.holdfast`, and nothing else counts.
+//! Peer identity. It comes only from the DNS name `<id>.node.holdfast` in the peer's certificate.
 //!
 //! Invariants
 //! - Only certificates that rustls has verified against the cluster's CA get here.
-//! - A certificate names exactly one member of the cluster, and that a node. Any other is nobody's.
+//! - A certificate must name exactly one cluster member, and that member must be a node. Any other certificate has no identity.
 
 use std::any::Any;
 
@@ -10,10 +10,10 @@ use mail_model::NodeId;
 use rustls::pki_types::CertificateDer;
 use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 
-/// What follows the node id in the DNS name of its certificate.
+/// The suffix after the node id in a certificate's DNS name.
 const DOMAIN: &str = ".node.holdfast";
 
-/// The top-level domain that only members of a cluster have names in: nodes and administrators.
+/// The top-level domain reserved for cluster members: nodes and administrators.
 const RESERVED: &str = "holdfast";
 
 /// The name that the certificate of `node` must carry.

@@ -1,4 +1,4 @@
-//! Every bound of the transport between nodes, in one place, with the relations between them proved.
+//! The limits of the inter-node transport, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -10,21 +10,21 @@ use crate::transport::Class;
 /// Bounds of one class of frames, for each pair of nodes and each direction.
 #[derive(Clone, Copy, Debug)]
 pub struct ClassLimits {
-    /// Most bytes of one request.
+    /// Maximum size of a request, in bytes.
     pub request_bytes_max: usize,
-    /// Most bytes of one reply.
+    /// Maximum size of a reply, in bytes.
     pub reply_bytes_max: usize,
-    /// Calls that one node has at work at another one.
+    /// Maximum calls in flight from one node to another.
     pub calls_max: usize,
-    /// Bytes of the requests, or replies, that are read or worked on at once.
+    /// Maximum bytes of requests, or of replies, being read or processed at once.
     pub bytes_max: usize,
-    /// Bytes that QUIC takes from a peer before they are read. At least what a 10 Gbit/s link holds in 2 ms.
+    /// The QUIC receive window. At least 2 ms of data on a 10 Gbit/s link.
     pub receive_window_bytes: u32,
-    /// Bytes that QUIC keeps until the peer has them. As much as the peer's window.
+    /// The QUIC send window. Equal to the peer's receive window.
     pub send_window_bytes: u32,
 }
 
-/// Votes, hand-over and liveness of a few hundred groups at once, each a few hundred bytes.
+/// Votes, leadership transfers and liveness for a few hundred groups at once, each a few hundred bytes.
 pub const VOTE: ClassLimits = ClassLimits {
     request_bytes_max: 64 << 10,
     reply_bytes_max: 64 << 10,
@@ -34,8 +34,8 @@ pub const VOTE: ClassLimits = ClassLimits {
     send_window_bytes: 1 << 20,
 };
 
-/// Log entries, proposals and queries. Calls that wait for a hung shelf hold their share until their deadline, so that
-/// the rest must do for every other shelf.
+/// Log entries, proposals and queries. Calls to a hung shelf hold their share until their deadline, so the remainder must suffice
+/// for all other shelves.
 pub const LOG: ClassLimits = ClassLimits {
     request_bytes_max: 8 << 20,
     reply_bytes_max: 8 << 20,
@@ -45,7 +45,7 @@ pub const LOG: ClassLimits = ClassLimits {
     send_window_bytes: 8 << 20,
 };
 
-/// Pages of a snapshot and bodies. Few calls keep a link full.
+/// Snapshot pages and bodies. A few calls saturate a link.
 pub const BULK: ClassLimits = ClassLimits {
     request_bytes_max: 4 << 20,
     reply_bytes_max: 4 << 20,
@@ -93,48 +93,48 @@ impl Bound for ClassLimits {
     }
 }
 
-/// Requests that a node works on for each call that its peer may have in flight: a caller gives up at its deadline, and
-/// the request it left behind ends a moment later; so do those of a process that was there before.
+/// Requests that a node serves per call that its peer may have in flight. The margin covers requests that briefly outlive their
+/// caller's deadline, and those from the peer's previous process.
 pub const SERVED_PER_CALL: usize = 2;
 
-/// Streams that a new connection may open before the peer has told the number for its class.
+/// Streams that a new connection may open before the peer announces the limit for its class.
 pub const STREAMS_AT_FIRST: u32 = 128;
 
-/// Calls that wait, inside their deadline, for one in flight to end. Past it a call is refused at once: who comes last
-/// would not be served in time.
+/// Calls that may queue, within their deadline, for an in-flight slot. Further calls fail immediately because they would not be
+/// served in time.
 pub const CALLS_WAITING_MAX: usize = 1_024;
 
-/// Bytes that one stream may send ahead of its reader: a piece and its header without a pause.
+/// Flow-control window of one stream. It fits a piece and its header without a stall.
 pub const STREAM_WINDOW_BYTES: u32 = 1 << 20;
 
-/// Connections of one class from one peer: the one in use, and one that the peer has left and this node does not yet
-/// know to be dead. When one more comes, the oldest goes.
+/// Connections per class from one peer: the active one, and an abandoned one that this node does not yet know to be dead. One
+/// more closes the oldest.
 pub const CONNECTIONS_PER_PEER_AND_CLASS: usize = 2;
 
-/// Connections in all that others may have made to this node.
+/// Maximum inbound connections in total.
 pub const CONNECTIONS_MAX: usize = 1_024;
 
-/// Handshakes at a time; each costs a signature. Past half of it, a peer must first prove its address.
+/// Concurrent handshakes. Each costs a signature. Above half of this, a peer must first validate its address.
 pub const HANDSHAKES_MAX: usize = 64;
 
-/// Further handshakes at a time, only for callers that have proved to be at the address of a node.
+/// Additional handshakes, reserved for callers with the validated address of a node.
 pub const HANDSHAKES_RESERVED: usize = 64;
 
-/// Time for one handshake, as seen by the node that answers.
+/// Server-side timeout for one handshake.
 pub const HANDSHAKE_MAX: Duration = Duration::from_secs(3);
 
-/// Bytes kept of each connection attempt, and of all, until it is looked at.
+/// Bytes buffered per connection attempt until it is accepted or refused.
 pub const ATTEMPT_BYTES_MAX: u64 = 64 << 10;
-/// See [`ATTEMPT_BYTES_MAX`].
+/// The total of [`ATTEMPT_BYTES_MAX`] over all attempts.
 pub const ATTEMPTS_BYTES_MAX: u64 = 4 << 20;
 
-/// Length of connection ids: enough that two never meet by chance.
+/// Length of connection ids, long enough to avoid random collisions.
 pub const CONNECTION_ID_BYTES: usize = 8;
 
-/// Time to connect to one address. With [`FIRST_RTT`], a lost first datagram is sent again twice within it.
+/// Connect timeout per address. With [`FIRST_RTT`], a lost first datagram is retransmitted twice within it.
 pub const DIAL_MAX: Duration = Duration::from_millis(1_500);
 
-/// Round-trip time that is assumed before one is measured. Nodes stand in one building or in one town.
+/// The initial round-trip estimate. Nodes are assumed to be in one building or one town.
 pub const FIRST_RTT: Duration = Duration::from_millis(100);
 
 /// Addresses of one peer that are tried, in the order of the table.
@@ -143,34 +143,35 @@ pub const ADDRESSES_PER_PEER_MAX: usize = 4;
 /// Connections that one call tries, since a connection may turn out to be dead before the request is written.
 pub const ATTEMPTS_PER_CALL_MAX: usize = 3;
 
-/// Pause after the first failed dial; doubled by each further one. Half of it is random, so that nodes do not dial in
+/// Backoff after the first failed dial. It doubles with each further failure. Half of it is jitter, so that nodes do not dial in
 /// step.
 pub const BACK_OFF_MIN: Duration = Duration::from_millis(50);
-/// Longest pause between dials: how much later than its start a node is found. A peer that dials us ends the pause.
+/// Maximum backoff between dials, and so the longest delay before a started node is found. An inbound connection from the peer
+/// ends the backoff.
 pub const BACK_OFF_MAX: Duration = Duration::from_secs(1);
 
-/// A connection on which nothing came for so long is dead. Votes and liveness are decided above and much earlier; this
-/// frees what a dead peer holds, and lets calls fail that have long deadlines.
+/// Idle timeout of a connection. The layer above detects failures much earlier. This only frees a dead peer's resources and fails
+/// calls with long deadlines.
 pub const IDLE_MAX: Duration = Duration::from_secs(2);
 
-/// How often a silent connection is asked for a sign. Three may be lost.
+/// Keep-alive interval. Three probes may be lost.
 pub const KEEP_ALIVE: Duration = Duration::from_millis(500);
 
-/// Time for the head of a request, once its stream has come.
+/// Timeout for a request header after its stream opens.
 pub const REQUEST_HEAD_MAX: Duration = Duration::from_secs(5);
 
-/// Most time that a request is worked on, whatever its caller says.
+/// Maximum processing time of a request, whatever timeout its caller sent.
 pub const HANDLE_MAX: Duration = Duration::from_secs(60);
 
-/// How long a closing transport waits for its peers to hear of it.
+/// How long a closing transport waits for its peers to be notified.
 pub const FAREWELL_MAX: Duration = Duration::from_millis(500);
 
-/// Buffers of the UDP socket, all connections together: some milliseconds of a fast link. The kernel may grant less.
+/// UDP socket buffer size for all connections together: a few milliseconds of a fast link. The kernel may grant less.
 pub const SOCKET_BUFFER_BYTES: usize = 8 << 20;
 
-/// How long a connection stays after the peer's key has stopped counting, so that a renewal breaks no call in flight.
+/// How long a connection stays open after the peer's key is no longer accepted, so that a key renewal breaks no call in flight.
 pub const FORMER_KEY_GRACE: Duration = Duration::from_secs(2);
-/// Bytes of a handshake that may wait for a lost packet. The certificates of a node grow with each renewal of its key.
+/// Handshake bytes that may be buffered behind a lost packet. A node's certificate chain grows with each key renewal.
 pub const HANDSHAKE_BYTES_MAX: usize = 64 << 10;
 
 /// Largest datagram that QUIC probes a path for. On links with jumbo frames, large datagrams save much of the CPU of a copy.
@@ -179,13 +180,13 @@ pub const DATAGRAM_BYTES_MAX: u16 = 6_500;
 // quinn hands the kernel ten datagrams at once, as one UDP packet. If that is too large, it drops them without an error.
 const _: () = assert!(1_200 <= DATAGRAM_BYTES_MAX && 10 * DATAGRAM_BYTES_MAX as u32 <= 65_507);
 const _: () = assert!(VOTE.holds() && LOG.holds() && BULK.holds());
-// An answer of the replicating reader, with a record head of every entry in it, is one request.
+// One batch from the replication log reader, with a record header per entry, must fit in one request.
 const _: () = assert!(2 * REPLICATE_BYTES_MAX <= LOG.request_bytes_max);
 const _: () = assert!(2 * BLOB_BYTES_MAX <= BULK.request_bytes_max && 2 * BLOB_BYTES_MAX <= BULK.reply_bytes_max);
 const _: () = assert!(2 * COPY_BYTES_MAX <= BULK.request_bytes_max && BLOB_BYTES_MAX < COPY_BYTES_MAX);
 // A heartbeat takes less than half of that.
 const _: () = assert!(256 * BEATS_PER_FRAME_MAX < VOTE.request_bytes_max);
-// Votes never fail for want of bytes.
+// Votes never exhaust the byte budget.
 const _: () = assert!(VOTE.request_bytes_max * VOTE.calls_max <= VOTE.bytes_max);
 const _: () = assert!(KEEP_ALIVE.as_millis() * 4 <= IDLE_MAX.as_millis());
 const _: () = assert!(BACK_OFF_MIN.as_millis() <= BACK_OFF_MAX.as_millis());

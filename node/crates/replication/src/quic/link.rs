@@ -1,21 +1,20 @@
-//! The calling side: for each peer and class one connection, made when it is first needed and made again when it is
-//! lost.
+//! The client side: one connection per peer and class, opened on first use and reopened when lost.
 //!
 //! States of a link
 //!
 //! | state   | a call                                                         | left by                             |
 //! |---------|----------------------------------------------------------------|-------------------------------------|
-//! | Down    | starts a dial; inside the pause it is refused at once          | the first call after the pause      |
+//! | Down    | starts a dial; during backoff it fails immediately          | the first call after backoff      |
 //! | Dialing | waits for the end of the dial, which ends the call if it fails | the dial's end: Up or Down          |
 //! | Up      | opens a stream                                                 | loss, or an address no longer listed |
 //!
-//! Inside the pause a call is refused at once and not kept, so that whoever can ask another node does so now.
+//! During backoff a call fails immediately and is not queued, so that the caller can try another node.
 //!
 //! Invariants
-//! - One dial at a time, in a task of its own: a caller that gives up does not end it for the others.
-//! - `Unreachable` is said only if the last byte of the request was not given to QUIC, or if the peer said that it
-//!   refused it unseen.
-//! - A call never waits past its deadline, and at most `CALLS_WAITING_MAX` wait for their turn.
+//! - One dial runs at a time, in its own task, so a caller that gives up does not cancel it for the others.
+//! - `Unreachable` is returned only if the request's last byte was not passed to QUIC, or the peer reported that it refused the
+//!   request before handling it.
+//! - A call never waits past its deadline, and at most `CALLS_WAITING_MAX` calls wait for a permit.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -39,11 +38,11 @@ use crate::transport::{Class, TransportError};
 /// Links to every peer that was called.
 pub(super) struct Links {
     endpoint: Endpoint,
-    /// Where the endpoint runs. Connections are driven there, too, and not where the call happens to be made.
+    /// The endpoint's runtime. It also drives the connections, whichever runtime makes the call.
     runtime: Handle,
     configs: HashMap<Class, quinn::ClientConfig>,
     pub(super) peers: PeerTable,
-    /// For one address.
+    /// Connect timeout per address.
     dial_max: Duration,
     links: Mutex<HashMap<(NodeId, Class), Arc<Link>>>,
 }
@@ -93,13 +92,13 @@ impl Links {
         links.values().for_each(|link| link.cut_if_barred(&self.peers));
     }
 
-    /// Makes no new calls on these connections. Each ends with its last call.
+    /// Stops using the matching connections for new calls. Each closes after its last call.
     pub(super) fn retire(&self, is_meant: impl Fn(&Connection) -> bool) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         links.values().for_each(|link| link.retire(&is_meant));
     }
 
-    /// `node` has just connected to this one: it lives, so that no pause is in place.
+    /// Clears the backoff for `node`, which is alive because it has just connected to this node.
     pub(super) fn heard_from(&self, node: NodeId) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         for (_, link) in links.iter().filter(|((of, _), _)| *of == node) {
@@ -111,7 +110,7 @@ impl Links {
     }
 }
 
-/// See the table in the module's header.
+/// The state of a link. The module documentation has the transitions.
 enum State {
     Down { failures: u32, not_before: Instant },
     Dialing { ended: watch::Receiver<()> },
@@ -127,7 +126,7 @@ impl State {
     }
 }
 
-/// What a call finds.
+/// The result of looking up a link's connection.
 enum Found {
     Connection(Connection),
     Dial(watch::Receiver<()>),
@@ -180,7 +179,7 @@ impl Link {
         }
     }
 
-    /// One call, from beginning to end.
+    /// Performs one call.
     pub(super) async fn call(
         self: &Arc<Self>,
         links: &Links,
@@ -221,7 +220,7 @@ impl Link {
         }
     }
 
-    /// A place among the calls in flight. A burst waits, which is what paces its callers; a queue is refused.
+    /// Acquires a permit for a call in flight. A burst waits, which applies backpressure. If the queue is full, the call fails.
     async fn turn(&self) -> Result<SemaphorePermit<'_>, TransportError> {
         if let Ok(turn) = self.calls.try_acquire() {
             return Ok(turn);
@@ -229,12 +228,12 @@ impl Link {
         let _waiting = self
             .waiting
             .try_acquire()
-            .map_err(|_| self.unreachable("too many calls wait"))?;
+            .map_err(|_| self.unreachable("too many calls are queued"))?;
         self.calls.acquire().await.map_err(|_| self.unreachable("closed"))
     }
 
-    /// Gives the request to QUIC whole; sets `given` in the same step. A connection that turns out to be dead before
-    /// that is replaced.
+    /// Passes the whole request to QUIC and sets `given` in the same step. Replaces a connection that turns out to be dead before
+    /// that.
     async fn send(
         self: &Arc<Self>,
         links: &Links,
@@ -266,14 +265,14 @@ impl Link {
         Err(self.unreachable("every connection was lost"))
     }
 
-    /// The connection, or the next one.
+    /// Returns the connection, dialing if necessary.
     async fn connection(self: &Arc<Self>, links: &Links) -> Option<Connection> {
         let mut ended = match self.found_or_dialed(links) {
             Found::Connection(connection) => return Some(connection),
             Found::Pause => return None,
             Found::Dial(ended) => ended,
         };
-        // The dial says nothing: it drops its end once the state is set.
+        // The dial task sends nothing. It drops its sender once the state is set.
         let _ = ended.changed().await;
         match &*self.state() {
             State::Up(connection) => Some(connection.clone()),
@@ -306,7 +305,7 @@ impl Link {
         Found::Dial(ended)
     }
 
-    /// Tries each address in turn, for `dial_max`, and sets the state that comes of it.
+    /// Tries each address for `dial_max`, and sets the resulting state.
     async fn dial(
         &self,
         endpoint: &Endpoint,
@@ -323,7 +322,7 @@ impl Link {
                     *self.state() = State::Up(connection);
                     return;
                 }
-                // A refusal of the key that this node had when it began to dial is no news.
+                // Ignore a refusal if this node's key has changed since the dial began.
                 Ok(Err(DialError::Refused(why)))
                     if !peers.is_barred(self.node) && own_key == *peers.own_keys.borrow() =>
                 {
@@ -333,7 +332,7 @@ impl Link {
                 Ok(Err(e)) => e.to_string(),
                 Err(_) => "no answer".to_owned(),
             };
-            // Once for each time that a peer goes away.
+            // Warn only once per outage of a peer.
             if failures == 0 {
                 tracing::warn!(to = %self.node, class = label(self.class), %address, error, "cannot connect");
             } else {
@@ -346,8 +345,8 @@ impl Link {
         };
     }
 
-    /// Connects and waits for the greeting, by which the peer says that it has verified this node, too: in TLS 1.3 a
-    /// client is done before its certificate is looked at.
+    /// Connects and waits for the greeting, which confirms that the peer has verified this node too. In TLS 1.3 a client finishes
+    /// before its certificate is checked.
     async fn connect(
         &self,
         endpoint: &Endpoint,
@@ -383,7 +382,7 @@ impl Link {
         Ok(connection)
     }
 
-    /// Forgets `connection`, unless it has been replaced already. The peer was there a moment ago: no pause.
+    /// Discards `connection` unless it was already replaced. There is no backoff, because the peer was reachable just now.
     fn lost(&self, connection: &Connection) {
         let mut state = self.state();
         if matches!(&*state, State::Up(current) if current.stable_id() == connection.stable_id()) {
@@ -401,7 +400,7 @@ impl Link {
     }
 }
 
-/// A request on its way. Dropped before it is whole, it is broken off, so that no part of it stays in QUIC's buffers.
+/// A request being written. Dropping it before it is complete resets the stream, so that no part stays in QUIC's buffers.
 struct Outgoing {
     stream: SendStream,
     whole: bool,
@@ -410,7 +409,7 @@ struct Outgoing {
 impl Outgoing {
     fn finish(&mut self) {
         self.whole = true;
-        // Fails only on a stream that was broken off; the reply tells that.
+        // Fails only on a stream that was reset. Reading the reply reports that.
         let _ = self.stream.finish();
     }
 }
@@ -423,7 +422,7 @@ impl Drop for Outgoing {
     }
 }
 
-/// Why an address did not lead to its node.
+/// Why dialing an address failed.
 #[derive(Debug, thiserror::Error)]
 enum DialError {
     #[error(transparent)]
@@ -432,9 +431,9 @@ enum DialError {
     Connection(#[from] quinn::ConnectionError),
     #[error("no greeting: {0}")]
     Greeting(#[from] quinn::ReadExactError),
-    #[error("the certificate is another node's")]
+    #[error("the certificate belongs to another node")]
     OtherNode,
-    #[error("the peer shows a key that no longer counts")]
+    #[error("the peer's key is no longer accepted")]
     FormerKey,
     #[error("the peer refuses this node: {0:?}")]
     Refused(Refusal),
@@ -442,12 +441,12 @@ enum DialError {
     Version(u8),
 }
 
-/// Closes a connection with a barred node, and tells it why.
+/// Closes a connection with a barred node, and sends the reason.
 pub(super) fn cut(connection: &Connection) {
     connection.close(Code::Removed.number(), b"removed from the cluster");
 }
 
-/// Closes a connection with a peer whose key no longer counts, and tells it why.
+/// Closes a connection with a peer whose key is no longer accepted, and sends the reason.
 pub(super) fn cut_former_key(connection: &Connection) {
     connection.close(Code::FormerKey.number(), b"the key no longer counts");
 }
@@ -458,12 +457,12 @@ fn usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {
     connection.close_reason().is_none() && addresses.iter().any(listed)
 }
 
-/// A socket of both families shows IPv4 addresses as IPv6 ones.
+/// A dual-stack socket reports IPv4 addresses as IPv6-mapped ones.
 fn canonical(address: &SocketAddr) -> std::net::IpAddr {
     address.ip().to_canonical()
 }
 
-/// The pause after `failures` earlier failures and one more; `share` of the full length is kept.
+/// The backoff after `failures` earlier failures and one more, scaled by the jitter factor `share`.
 fn pause(failures: u32, share: f64) -> Duration {
     let full = BACK_OFF_MIN.saturating_mul(2_u32.saturating_pow(failures));
     full.min(BACK_OFF_MAX).mul_f64(share)

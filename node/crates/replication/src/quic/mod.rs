@@ -2,25 +2,26 @@
 //! knows quinn.
 //!
 //! # Three connections to a peer, one for each class
-//! Streams of one QUIC connection share its congestion window, its flow control window and its loss recovery. Priorities
-//! order only what is not yet sent: a vote that is opened while 8 MiB of a snapshot are in flight would wait until the
-//! congestion window has room, and a reader that is slow on bulk would close the window for it, too. With a connection
-//! for each class they have nothing in common but the socket, whose queue is some milliseconds long. Each class is its
-//! own application protocol in the TLS handshake (`holdfast-vote/2`, …), so that a connection's class, and with it its
-//! windows and limits, is fixed before the first stream. Each node dials for its own calls; the other direction has its
-//! own connections, so that no simultaneous dial has to be settled.
+//! Streams of one QUIC connection share its congestion window, flow control window and loss recovery. Priorities order only
+//! unsent data. A vote sent while 8 MiB of a snapshot are in flight would wait for the congestion window, and a slow bulk reader
+//! would close the flow control window for it too. With one connection per class, they share only the socket, whose queue is a
+//! few milliseconds long.
+//!
+//! Each class is a separate ALPN protocol (`holdfast-vote/2`, …), so a connection's class, windows and limits are fixed before
+//! the first stream. Each node dials for its own calls and the other direction has separate connections, so simultaneous dials
+//! need no tie-break.
 //!
 //! # Time
-//! A call ends at its deadline whatever the network does. Who is dead is decided above, by liveness frames each 100 ms;
-//! the transport drops a connection after two silent seconds only to free what it holds. A node that was started again
-//! answers packets of old connections by stateless resets, so that its peers dial anew within a round trip.
+//! A call ends at its deadline whatever the network does. The layer above detects dead nodes with liveness frames every 100 ms.
+//! The transport drops a connection after two idle seconds only to free resources. A restarted node answers packets of old
+//! connections with stateless resets, so its peers redial within a round trip.
 //!
 //! Invariants
 //! - The peer is the node it claims to be: a call reaches only the holder of a certificate for the id that was called,
 //!   and `from` is read from the caller's verified certificate. Every handshake verifies both; none is resumed.
-//! - Both ends ask the [`PeerTable`] whether the other's key counts: after each handshake, and whenever keys have changed.
+//! - Both ends ask the [`PeerTable`] whether the other's key is accepted: after each handshake, and whenever keys change.
 //! - `Unreachable` means that no handler saw the request, and none will.
-//! - Nothing waits for a class that is less urgent: not a slot, not a window, not a lock.
+//! - No class waits for a less urgent one, whether for a slot, a window or a lock.
 //! - Every queue has a bound, in [`limits`].
 //!
 //! Must not know: what requests mean.
@@ -56,28 +57,28 @@ use crate::transport::{Class, Handler, Transport, TransportError};
 pub use self::identity::server_name;
 pub use self::peers::{PeerTable, Refusal};
 
-/// What a transport is made from.
+/// The configuration of a transport.
 pub struct QuicConfig {
     /// This node.
     pub node: NodeId,
-    /// Where it listens, and from where it calls. Port 0 takes a free one.
+    /// The address for listening and for outgoing calls. Port 0 picks a free port.
     pub bind: SocketAddr,
-    /// Where the others are. Changed through a clone.
+    /// The addresses of the other nodes. Update it through a clone.
     pub peers: PeerTable,
-    /// TLS 1.3 with this node's certificate, for [`server_name`] of `node`, and a client certificate of the cluster's CA
-    /// demanded. Protocols, tickets and early data are set here.
+    /// TLS 1.3 with this node's certificate for [`server_name`] of `node`. It must require a client certificate from the
+    /// cluster's CA. The transport sets ALPN, tickets and early data.
     pub server: rustls::ServerConfig,
-    /// TLS 1.3 with the cluster's CA as only root and this node's certificate for client authentication. Protocols,
-    /// resumption and early data are set here.
+    /// TLS 1.3 with the cluster's CA as the only root, and this node's certificate for client authentication. The transport sets
+    /// ALPN, resumption and early data.
     pub client: rustls::ClientConfig,
-    /// A secret of this node that outlives its process, as derived from its private key. By it a node that was started
-    /// again proves that it knows nothing of its old connections.
+    /// A secret that survives restarts, derived from the node's private key. A restarted node uses it for stateless resets of its
+    /// old connections.
     pub reset_key: [u8; 32],
-    /// How long it waits for its peers.
+    /// The timeouts.
     pub waits: Waits,
 }
 
-/// How long a transport waits for its peers. Those of a cluster are the default.
+/// The timeouts of a transport. The defaults are the production values.
 #[derive(Clone, Copy, Debug)]
 pub struct Waits {
     /// See [`limits::DIAL_MAX`].
@@ -101,15 +102,15 @@ impl Default for Waits {
 /// Why a transport could not be set up.
 #[derive(Debug, thiserror::Error)]
 pub enum QuicError {
-    /// The socket could not be had.
+    /// The socket could not be bound.
     #[error("open the node port {bind}: {error}")]
     Bind {
-        /// The address that was asked for.
+        /// The requested address.
         bind: SocketAddr,
-        /// What the system said.
+        /// The operating system's error.
         error: io::Error,
     },
-    /// TLS as configured cannot carry QUIC.
+    /// The TLS configuration does not support QUIC.
     #[error("set up TLS between nodes: {0}")]
     Tls(String),
     /// There is no tokio runtime to run on.
@@ -129,7 +130,7 @@ pub struct QuicTransport {
 }
 
 impl QuicTransport {
-    /// Opens the socket and begins to answer. The handler is dropped when the transport is closed or dropped.
+    /// Opens the socket and starts serving. The handler is dropped when the transport is closed or dropped.
     ///
     /// # Errors
     /// The address cannot be bound, the TLS configurations do not allow TLS 1.3 with AES-128-GCM, or the caller is not
@@ -187,20 +188,20 @@ impl QuicTransport {
         self.address
     }
 
-    /// Connections that were refused since the start: foreign, expired or nameless certificates, other protocols,
-    /// handshakes that took too long.
+    /// The number of connections refused since the start: foreign, expired or nameless certificates, other protocols, and
+    /// handshake timeouts.
     #[must_use]
     pub fn refused_handshakes(&self) -> u64 {
         self.refused.load(Ordering::Relaxed)
     }
 
-    /// Takes no more requests and makes no more calls, lets what is being answered end within `within`, and says
-    /// farewell to its peers. Later calls are `Unreachable`.
+    /// Shuts down gracefully: stops accepting requests and making calls, waits up to `within` for running requests, and notifies
+    /// the peers. Later calls return `Unreachable`.
     pub async fn close(&self, within: Duration) {
         self.closing.send_replace(true);
         self.endpoint.set_server_config(None);
         let mut at_work = self.at_work.clone();
-        // Past the time, the peers hear that the connection closed, and call it no reply.
+        // After the timeout, peers see the connection close and report `NoReply`.
         let _ = timeout(within, at_work.wait_for(|count| *count == 0)).await;
         self.endpoint.close(Code::Closing.number(), b"closing");
         let _ = timeout(FAREWELL_MAX, self.endpoint.wait_idle()).await;
@@ -222,7 +223,7 @@ impl QuicTransport {
 }
 
 impl Transport for QuicTransport {
-    /// `within` is at most [`HANDLE_MAX`], past which no node works on a request.
+    /// `within` is capped at [`HANDLE_MAX`], after which no node processes a request.
     fn call(
         &self,
         to: NodeId,

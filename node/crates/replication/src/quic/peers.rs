@@ -1,4 +1,4 @@
-//! Who is a peer, and where it is: a table that the layer above keeps up to date while calls are made.
+//! The table of peers and their addresses. The layer above updates it while calls are in progress.
 
 use std::collections::{BTreeSet, HashMap};
 use std::fmt;
@@ -13,18 +13,18 @@ use tokio::sync::watch;
 use super::identity::chain_of;
 use super::limits::ADDRESSES_PER_PEER_MAX;
 
-/// Why a peer does not let this node in.
+/// Why a peer refuses this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// The cluster has removed this node.
     Removed,
-    /// The key of this node no longer counts.
+    /// This node's key is no longer accepted.
     FormerKey,
 }
 
 type Counts = dyn Fn(&[CertificateDer<'_>]) -> bool + Send + Sync;
 
-/// Says whether the key of a verified chain counts.
+/// Decides whether the key of a verified chain is accepted.
 pub(super) struct KeyCheck(Box<Counts>);
 
 impl fmt::Debug for KeyCheck {
@@ -35,7 +35,7 @@ impl fmt::Debug for KeyCheck {
 
 /// The addresses of nodes. Clones share one table.
 ///
-/// A change counts from the next call on: a connection to an address that is no longer listed gets no new calls.
+/// A change applies from the next call. A connection to an address that is no longer listed gets no new calls.
 #[derive(Clone, Debug, Default)]
 pub struct PeerTable {
     rows: Arc<RwLock<HashMap<NodeId, Arc<[SocketAddr]>>>>,
@@ -43,9 +43,9 @@ pub struct PeerTable {
     pub(super) barred: watch::Sender<BTreeSet<NodeId>>,
     /// A peer that has barred this node.
     pub(super) barred_by: watch::Sender<Option<(NodeId, Refusal)>>,
-    /// Without one, every verified key counts.
+    /// If unset, every verified key is accepted.
     pub(super) key_check: watch::Sender<Option<KeyCheck>>,
-    /// How often this node has changed its key.
+    /// The number of times this node has changed its key.
     pub(super) own_keys: watch::Sender<u64>,
 }
 
@@ -56,7 +56,7 @@ impl PeerTable {
         Self::default()
     }
 
-    /// Says where `node` is. The first [`ADDRESSES_PER_PEER_MAX`] addresses are kept, and tried in this order.
+    /// Sets the addresses of `node`. The first [`ADDRESSES_PER_PEER_MAX`] are stored and tried in order.
     pub fn set(&self, node: NodeId, mut addresses: Vec<SocketAddr>) {
         addresses.truncate(ADDRESSES_PER_PEER_MAX);
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
@@ -65,7 +65,7 @@ impl PeerTable {
         }
     }
 
-    /// Notes from where a node has called, if nothing else says where it is. A node calls from the port at which it listens.
+    /// Records a node's source address if it has no other. A node calls from its listening port.
     pub(super) fn introduce(&self, node: NodeId, address: SocketAddr) {
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
         if rows.get(&node).is_none_or(|known| known.is_empty()) && !self.is_barred(node) {
@@ -83,13 +83,14 @@ impl PeerTable {
         self.barred.borrow().contains(&node)
     }
 
-    /// Lets in only peers whose certificates pass `counts`. Call it again whenever its answers may have changed. A connection that
-    /// fails it gets no new calls from this node, and ends after [`FORMER_KEY_GRACE`](super::limits::FORMER_KEY_GRACE).
+    /// Admits only peers whose certificates pass `counts`. Call it again whenever the results may have changed. A connection that
+    /// fails the check gets no new calls from this node, and closes after [`FORMER_KEY_GRACE`](super::limits::FORMER_KEY_GRACE).
     pub fn check_keys(&self, counts: impl Fn(&[CertificateDer<'_>]) -> bool + Send + Sync + 'static) {
         self.key_check.send_replace(Some(KeyCheck(Box::new(counts))));
     }
 
-    /// Says that this node shows another key from now on. New calls take new connections, so that none is cut with the old key.
+    /// Signals that this node now presents another key. New calls use new connections, so that none is cut off when the old key
+    /// expires.
     pub fn own_key_changed(&self) {
         self.own_keys.send_modify(|count| *count += 1);
     }
@@ -99,8 +100,8 @@ impl PeerTable {
         self.key_check.borrow().as_ref().is_none_or(|check| check.0(&chain))
     }
 
-    /// Waits until a peer says that it refuses this node, and returns that peer. The next call waits until a peer says it
-    /// again, as it does at each dial. Cancel safe.
+    /// Waits until a peer refuses this node, and returns that peer. The next call waits for the next refusal, which comes with
+    /// each dial. Cancel safe.
     pub async fn barred_by(&self) -> (NodeId, Refusal) {
         let mut told = self.barred_by.subscribe();
         loop {

@@ -1,13 +1,12 @@
-//! The answering side: lets nodes in, reads their requests and calls the handler.
+//! The server side: accepts nodes, reads their requests and calls the handler.
 //!
 //! Invariants
-//! - `from` is what the verified certificate of the connection says.
-//! - Until the handler is called, whatever goes wrong is told to the peer by a code that says so; afterwards, never by
-//!   such a code.
-//! - A peer has at most its share of connections, requests and bytes, and takes nothing from another peer's share.
-//! - Strangers cannot take the handshakes that peers need, also not with forged addresses.
-//! - What is over a bound is refused at once and not kept: the caller knows its deadline and can ask again, and what
-//!   waits unread would fill the window that requests to healthy shelves come through.
+//! - `from` comes from the connection's verified certificate.
+//! - A failure before the handler is called is reported with a code that means "not handled". A later failure never is.
+//! - Each peer has its own share of connections, requests and bytes, and cannot use another peer's.
+//! - Unauthenticated clients cannot exhaust the handshakes that peers need, even with spoofed addresses.
+//! - A request over a limit is refused immediately and not queued. The caller knows its deadline and can retry, and unread
+//!   requests would fill the window that requests to healthy shelves need.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
@@ -31,16 +30,16 @@ use super::limits::{
 use super::link::{Links, cut, cut_former_key};
 use crate::transport::{Class, Handler};
 
-/// What all connections to this node share.
+/// State shared by all inbound connections.
 pub(super) struct Server {
     handler: Arc<dyn Handler>,
     links: Arc<Links>,
     gates: Mutex<HashMap<(NodeId, Class), Weak<Gate>>>,
     connections: Arc<Semaphore>,
     handshakes: Arc<Semaphore>,
-    /// Handshakes that only peers get.
+    /// Handshake permits reserved for known peers.
     reserved: Arc<Semaphore>,
-    /// Where each node called from last. A machine with several addresses may not use the listed one.
+    /// Each node's last source address. A multihomed machine may not use the listed one.
     sources: Mutex<HashMap<NodeId, IpAddr>>,
     refused: Arc<AtomicU64>,
     closing: watch::Receiver<bool>,
@@ -49,7 +48,7 @@ pub(super) struct Server {
 }
 
 impl Server {
-    /// `closing` turns true once no more requests are to be taken; `at_work` counts those that are being answered.
+    /// `closing` becomes true when the server must stop accepting requests. `at_work` counts the requests in progress.
     pub(super) fn new(
         handler: Arc<dyn Handler>,
         links: Arc<Links>,
@@ -73,7 +72,7 @@ impl Server {
         }
     }
 
-    /// Takes connections until the endpoint is closed.
+    /// Accepts connections until the endpoint is closed.
     pub(super) async fn run(self: Arc<Self>, endpoint: Endpoint) {
         let mut barred = self.links.peers.barred.subscribe();
         let mut keys = self.links.peers.key_check.subscribe();
@@ -107,7 +106,7 @@ impl Server {
         }
     }
 
-    /// Ends the connections from and to peers whose keys no longer count.
+    /// Closes the connections from and to peers whose keys are no longer accepted.
     fn end_former_keys(&self) {
         let is_former = |connection: &Connection| !self.links.peers.key_counts(connection);
         self.links.retire(is_former);
@@ -126,7 +125,7 @@ impl Server {
     fn take(self: &Arc<Self>, incoming: Incoming) {
         let crowded = self.handshakes.available_permits() <= HANDSHAKES_MAX / 2;
         if crowded && incoming.may_retry() {
-            // Costs nothing here, and a sender of forged addresses never sees it.
+            // A QUIC retry costs nothing here, and a sender with a spoofed address never receives it.
             let _ = incoming.retry();
             return;
         }
@@ -135,7 +134,7 @@ impl Server {
         let handshakes = if is_peer { &self.reserved } else { &self.handshakes };
         let connection = self.connections.clone().try_acquire_owned();
         let (Ok(connection), Ok(handshake)) = (connection, handshakes.clone().try_acquire_owned()) else {
-            self.refuse(from, "no room for another connection");
+            self.refuse(from, "too many connections or handshakes");
             incoming.refuse();
             return;
         };
@@ -166,7 +165,7 @@ impl Server {
     fn refuse(&self, from: SocketAddr, reason: &str) {
         metrics::counter!("holdfast_transport_refused_handshakes_total").increment(1);
         let count = self.refused.fetch_add(1, Ordering::Relaxed) + 1;
-        // The first is news, and so is a flood; each one of a flood is not.
+        // Warn at powers of two, so that a flood cannot fill the log.
         if count.is_power_of_two() {
             tracing::warn!(%from, reason, count, "refused a connection between nodes");
         } else {
@@ -183,14 +182,14 @@ impl Server {
         };
         let gate = self.gate(from, class);
         gate.enter(&connection);
-        // After it has entered: a node that is barred from now on is found there.
+        // Check after registering the connection, so that `cut_barred` finds it if the node is barred later.
         if self.links.peers.is_barred(from) {
             self.refuse(connection.remote_address(), "the cluster has removed this node");
             cut(&connection);
             return gate.leave(&connection);
         }
         if !self.links.peers.key_counts(&connection) {
-            self.refuse(connection.remote_address(), "the key of this node no longer counts");
+            self.refuse(connection.remote_address(), "the peer's key is no longer accepted");
             cut_former_key(&connection);
             return gate.leave(&connection);
         }
@@ -227,7 +226,7 @@ impl Server {
         }
     }
 
-    /// Answers one request, or breaks its stream off with a code.
+    /// Answers one request, or resets its stream with a code.
     async fn answer(&self, gate: &Gate, from: NodeId, class: Class, send: SendStream, mut recv: RecvStream) {
         let limits = ClassLimits::of(class);
         let mut answer = Answer { send, done: false };
@@ -257,7 +256,7 @@ impl Server {
             return;
         }
         drop(admitted.share);
-        // Counts as at work until the peer has it: a connection that is closed before throws it away.
+        // The request stays in progress until the peer has the reply, because closing the connection earlier would discard it.
         let _ = timeout_at(deadline, answer.send.stopped()).await;
     }
 
@@ -278,7 +277,7 @@ fn class(connection: &Connection) -> Option<Class> {
     class_of(&handshake.protocol?)
 }
 
-/// Opens the connection for requests, and tells the peer.
+/// Raises the connection's limits for its class, and sends the greeting.
 async fn greet(connection: &Connection, class: Class) -> Result<(), ConnectionError> {
     let limits = ClassLimits::of(class);
     let streams = u32::try_from(limits.calls_max * SERVED_PER_CALL).unwrap_or(u32::MAX);
@@ -286,14 +285,14 @@ async fn greet(connection: &Connection, class: Class) -> Result<(), ConnectionEr
     connection.set_receive_window(VarInt::from_u32(limits.receive_window_bytes));
     connection.set_send_window(u64::from(limits.send_window_bytes));
     let mut greeting = connection.open_uni().await?;
-    // A failure to write shows when requests are taken.
+    // A write failure surfaces later, when requests are accepted.
     if greeting.write_all(&[VERSION]).await.is_ok() {
         let _ = greeting.finish();
     }
     Ok(())
 }
 
-/// What one peer may take of this node in one class, over all its connections.
+/// The resource limits of one peer and class, across all its connections.
 struct Gate {
     requests: Semaphore,
     bytes: Budget,
@@ -305,7 +304,7 @@ struct Gate {
 struct Admitted<'g> {
     request: Bytes,
     deadline: Instant,
-    /// What it takes of the peer's share, until dropped: a turn, and bytes.
+    /// The request permit and bytes held from the peer's share until this is dropped.
     share: (SemaphorePermit<'g>, OwnedSemaphorePermit),
 }
 
@@ -318,7 +317,7 @@ impl Gate {
         }
     }
 
-    /// Counts a connection in; the peer's oldest one ends when there are too many.
+    /// Registers a connection. Closes the peer's oldest one if there are too many.
     fn enter(&self, connection: &Connection) {
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         connections.push_back(connection.clone());
@@ -334,7 +333,7 @@ impl Gate {
         connections.retain(|other| other.stable_id() != connection.stable_id());
     }
 
-    /// Reads a request, if there is room for it.
+    /// Reads a request if the peer's limits allow it.
     async fn admit(&self, stream: &mut RecvStream, limits: ClassLimits) -> Result<Admitted<'_>, Code> {
         let turn = self.requests.try_acquire().map_err(|_| Code::Busy)?;
         let head = timeout(REQUEST_HEAD_MAX, read_request_head(stream, limits.request_bytes_max));
@@ -359,14 +358,14 @@ fn code(error: FrameError) -> Code {
     }
 }
 
-/// The way back. Dropped before the reply is written, by a handler that panicked say, it tells the caller.
+/// The reply stream. If it is dropped before the reply is written, for example after a handler panic, it notifies the caller.
 struct Answer {
     send: SendStream,
     done: bool,
 }
 
 impl Answer {
-    /// Errors are the caller's business: it is gone, or has given up.
+    /// Ignores write errors, which mean that the caller is gone or has given up.
     async fn write(&mut self, reply: Bytes) {
         let mut frame = [reply_head(reply.len()), reply];
         let _ = self.send.write_all_chunks(&mut frame).await;
@@ -388,7 +387,7 @@ impl Drop for Answer {
     }
 }
 
-/// Counts a request for as long as it lives.
+/// A guard that counts one request as in progress.
 struct AtWork {
     count: watch::Sender<usize>,
 }

@@ -1,9 +1,9 @@
-//! How QUIC is set up: sockets, windows, timeouts, and what of TLS the transport decides itself.
+//! QUIC configuration: sockets, windows, timeouts, and the TLS settings that the transport controls.
 //!
 //! Invariants
-//! - Every connection has proved both certificates in its own handshake: no resumption, no early data, which could
-//!   also be replayed.
-//! - The peer opens request streams only where this node answers, and one greeting stream only where it calls.
+//! - Every connection verifies both certificates in its own handshake. Resumption is off, and so is early data, which could also
+//!   be replayed.
+//! - A peer may open request streams only on inbound connections, and one greeting stream only on outbound ones.
 
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
@@ -29,7 +29,7 @@ use crate::transport::Class;
 pub(super) fn socket(bind: SocketAddr) -> io::Result<UdpSocket> {
     let socket = UdpSocket::bind(bind)?;
     let state = UdpSocketState::new((&socket).into())?;
-    // Less than asked for is no failure: frames are then lost earlier and sent again.
+    // A smaller buffer is not an error. Packets are just dropped earlier and retransmitted.
     let _ = state.set_recv_buffer_size((&socket).into(), SOCKET_BUFFER_BYTES);
     let _ = state.set_send_buffer_size((&socket).into(), SOCKET_BUFFER_BYTES);
     let granted = state.recv_buffer_size((&socket).into()).unwrap_or_default();
@@ -43,8 +43,8 @@ pub(super) fn socket(bind: SocketAddr) -> io::Result<UdpSocket> {
     Ok(socket)
 }
 
-/// A key that outlives the process: a node that was started again can then tell its peers, by a stateless reset
-/// (RFC 9000 section 10.3), that their connections are dead.
+/// The endpoint configuration. `reset_key` survives restarts, so a restarted node can end its peers' dead connections with a
+/// stateless reset (RFC 9000 section 10.3).
 pub(super) fn endpoint(reset_key: &[u8; 32]) -> EndpointConfig {
     let mut config = EndpointConfig::new(Arc::new(hmac::Key::new(hmac::HMAC_SHA256, reset_key)));
     config.cid_generator(|| Box::new(RandomIds));
@@ -53,8 +53,8 @@ pub(super) fn endpoint(reset_key: &[u8; 32]) -> EndpointConfig {
     config
 }
 
-/// Random connection ids. Those that quinn makes by default are signed with a key of the process, so that after a
-/// restart it would drop packets of old connections in silence and not answer them by a reset.
+/// Random connection ids. quinn's default ids are signed with a per-process key, so after a restart it would silently drop
+/// packets of old connections and send no reset.
 struct RandomIds;
 
 impl ConnectionIdGenerator for RandomIds {
@@ -71,7 +71,7 @@ impl ConnectionIdGenerator for RandomIds {
     }
 }
 
-/// What answers. Windows and streams are raised to those of the class once it is known.
+/// The server configuration. Windows and stream limits are raised once the connection's class is known.
 pub(super) fn server(mut tls: rustls::ServerConfig, idle: Duration) -> Result<quinn::ServerConfig, QuicError> {
     tls.alpn_protocols = CLASSES.map(|class| protocol(class).to_vec()).to_vec();
     tls.session_storage = Arc::new(NoServerSessionStorage {});
@@ -89,7 +89,7 @@ pub(super) fn server(mut tls: rustls::ServerConfig, idle: Duration) -> Result<qu
     Ok(config)
 }
 
-/// What calls, in one class.
+/// The client configuration for one class.
 pub(super) fn client(
     mut tls: rustls::ClientConfig,
     class: Class,
@@ -107,7 +107,7 @@ pub(super) fn client(
     Ok(config)
 }
 
-/// Congestion control and segmentation offload stay as quinn has them.
+/// Congestion control and segmentation offload keep quinn's defaults.
 fn transport(limits: ClassLimits, idle: Duration) -> TransportConfig {
     let mut config = TransportConfig::default();
     config.receive_window(VarInt::from_u32(limits.receive_window_bytes));

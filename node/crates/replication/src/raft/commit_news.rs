@@ -1,22 +1,25 @@
-//! How followers hear what is committed. A leader learns it after it has sent the entry, and to say so at once takes one more
-//! frame to each follower for each write. The next entry says it, too; and whoever waits for it has been told before:
+//! Propagates the commit index to followers. A leader learns that an entry is committed after it has sent it. An immediate
+//! notification would cost one more frame per follower and write. The next entry carries the commit index anyway, and nodes that
+//! wait for it learn it earlier:
 //!
-//! | who | hears it |
+//! | who | learns the commit index |
 //! |---|---|
 //! | replicas of the node that asked for the write, or for the latest position | with the reply |
-//! | all others | with the next entry, or by itself after a while |
+//! | all others | with the next entry, or in a separate frame after a delay |
 //!
-//! What openraft is told to be committed is applied. After that a follower pauses for a moment and then tells it of all that it has
-//! heard meanwhile. So entries that come fast are applied together: most of them change the same rows, and each batch has its price.
+//! openraft applies entries once it receives their commit index. After passing one on, a follower pauses briefly and then passes
+//! on the latest. Entries that arrive quickly are thus applied in one batch. Most of them change the same rows, and each batch
+//! has a fixed cost.
 //!
 //! Invariants
-//! - Entries and heartbeats are never held back, nor is anything of the system group: what the directory says counts at every
-//!   node at once.
-//! - News of what some follower may lack is held back for one look at most. By these frames the others also hear how far the
-//!   leader's own disk is, and that counts when it forgets an entry that not all have.
-//! - A replica takes news from a reply only of the leader that it follows and hears, and what is committed stays so.
-//! - What somebody at this node waits for is applied at once.
-//! - Openraft hears of an entry only under the vote of the leader that has said it to be committed, or of a later one.
+//! - Entries and heartbeats are never delayed. Nor is anything in the system group, because directory changes take effect on
+//!   every node immediately.
+//! - A commit index for entries that some follower may lack is delayed by at most one check. These frames also report how far the
+//!   leader's own log is synced, which matters if it loses an entry that not all followers have.
+//! - A replica accepts a commit index from a reply only if it comes from the leader that it follows and is in contact with. A
+//!   commit is never undone.
+//! - An entry that a local caller waits for is applied immediately.
+//! - openraft receives a commit index only under the vote of the leader that announced it, or of a later one.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -31,12 +34,12 @@ use openraft::type_config::TypeConfigExt;
 use crate::limits::{COMMIT_NEWS_LOOK_MS, COMMIT_NEWS_LOOKS};
 use crate::types::{GroupTypes, LogId, Vote};
 
-/// The followers of one leader. Clones are the same ones.
+/// The followers of one leader. Clones share the set.
 #[derive(Clone, Default)]
 pub(crate) struct Followers(Arc<Mutex<Vec<Weak<AtomicU64>>>>);
 
 impl Followers {
-    /// One more, until what is returned is dropped: up to which index it has said to have the log.
+    /// Registers a follower until the result is dropped. The result holds the last index that the follower acknowledged.
     pub(crate) fn join(&self) -> Arc<AtomicU64> {
         let has = Arc::new(AtomicU64::new(0));
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -52,7 +55,7 @@ impl Followers {
     }
 }
 
-/// What a leader sends to one of its followers, but for news that the next request brings soon.
+/// Filters a leader's requests to one follower. Drops commit-only requests that the next request soon supersedes.
 pub(crate) fn sparing<C: GroupTypes>(
     group: GroupId,
     followers: Followers,
@@ -74,7 +77,7 @@ pub(crate) fn sparing<C: GroupTypes>(
                 match C::timeout(look, requests.next()).await {
                     Ok(Some(next)) => request = next,
                     Err(_) if followers.all_have(committed) => {}
-                    // A heartbeat has a stream for itself, which ends with it.
+                    // A heartbeat has its own stream, which ends after it.
                     Ok(None) | Err(_) => break,
                 }
             }
@@ -84,22 +87,22 @@ pub(crate) fn sparing<C: GroupTypes>(
     spared.boxed()
 }
 
-/// What a follower knows to be committed, and how much of it openraft was told.
+/// The commit index that a follower knows, and the one that it has passed to openraft.
 #[derive(Default)]
 pub(crate) struct Heard {
     leader: Option<Vote>,
     known: Option<LogId>,
     told: Option<LogId>,
-    /// Openraft was told something lately, and is told of the rest when the pause is over.
+    /// openraft was notified recently, and gets the rest when the pause ends.
     is_pausing: bool,
-    /// Somebody waits until so much is applied, or did.
+    /// The highest index that a local caller has waited for.
     wanted: u64,
 }
 
 impl Heard {
-    /// Has openraft told of it by a request of the leader, or later. Returns whether a pause begins.
+    /// Records a leader's request and rewrites its commit index to the one due to openraft now. Returns whether a pause starts.
     pub(crate) fn by_request<C: GroupTypes>(&mut self, request: &mut AppendEntriesRequest<C>) -> bool {
-        // What a later leader has committed must not come from this one: openraft would take entries of its own for that.
+        // A later leader's commit index must not appear in this leader's request: openraft would commit the wrong entries.
         if self.is_outdated(request.vote) {
             return false;
         }
@@ -108,7 +111,7 @@ impl Heard {
         begins
     }
 
-    /// Takes note of what `leader` has said otherwise. Returns what openraft is to be told now, and whether a pause begins.
+    /// Records a commit index from a reply of `leader`. Returns the index to pass to openraft now, and whether a pause starts.
     pub(crate) fn by_reply(&mut self, leader: Vote, committed: LogId) -> (Option<(Vote, LogId)>, bool) {
         if self.is_outdated(leader) {
             return (None, false);
@@ -119,13 +122,13 @@ impl Heard {
         (news.map(|told| (leader, told)), begins)
     }
 
-    /// Somebody waits until `index` is applied. Returns what openraft is to be told now.
+    /// Records that a caller waits for `index`. Returns the commit index to pass to openraft now.
     pub(crate) fn want(&mut self, index: u64) -> Option<(Vote, LogId)> {
         self.wanted = self.wanted.max(index);
         self.rest()
     }
 
-    /// A pause is over. Returns what openraft is to be told now, after which there is another one.
+    /// Ends a pause. Returns the commit index to pass to openraft now. If there is one, another pause starts.
     pub(crate) fn after_pause(&mut self) -> Option<(Vote, LogId)> {
         let rest = self.rest();
         self.is_pausing = rest.is_some();
@@ -161,7 +164,7 @@ mod tests {
 
     const GROUP: GroupId = GroupId(1);
 
-    /// With so many entries, which says that so much is committed.
+    /// A request with the given number of entries and commit index.
     fn request((entries, committed): (usize, u64)) -> AppendEntriesRequest<TokioTypes> {
         let leader_id = LeaderId {
             term: 1,
@@ -183,7 +186,7 @@ mod tests {
         }
     }
 
-    /// What is sent of these requests.
+    /// The requests that pass the filter.
     async fn sent(group: GroupId, requests: &[(usize, u64)]) -> Vec<(usize, u64)> {
         let requests: Vec<_> = requests.iter().copied().map(request).collect();
         let sent = sparing::<TokioTypes>(group, Followers::default(), stream::iter(requests).boxed());
@@ -235,7 +238,7 @@ mod tests {
         }
     }
 
-    /// What openraft is told to be committed when the follower gets such a request, and whether a pause begins.
+    /// The commit index that openraft gets for such a request, and whether a pause starts.
     fn told(heard: &mut Heard, committed: u64) -> (u64, bool) {
         let mut request = request((1, committed));
         let begins = heard.by_request(&mut request);

@@ -1,9 +1,8 @@
 //! openraft's own suite for log stores and state machines, over both kinds of shelf.
 //!
-//! The suite appends to empty logs at index 1 or 2 and reads them from 0 on. Every log of ours begins at 0, with the
-//! entry that gives the group its members, or after what was purged; to us a first entry that is missing is damage.
-//! [`FromZero`] keeps that rule and lets the suite run: what the suite left out at the beginning of a log is filled with
-//! blank entries, as if a leader had written them before.
+//! The suite appends to empty logs at index 1 or 2 and reads them from 0. A Holdfast log starts at 0 with the group's membership
+//! entry, or after the purged range, and a missing first entry counts as corruption. [`FromZero`] keeps that rule and lets the
+//! suite run: it fills the gap at the start with blank entries, as if an earlier leader had written them.
 
 use std::fmt::Debug;
 use std::io;
@@ -27,7 +26,7 @@ use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::Machine;
 use crate::types::{Entry, LeaderId, LogId, TokioTypes, Vote};
 
-/// Commands without effect; the suite has none.
+/// A no-op state machine. The suite sends no commands.
 pub(crate) struct Nothing;
 
 impl StateMachine for Nothing {
@@ -48,7 +47,7 @@ impl StateMachine for Nothing {
     }
 }
 
-/// No other replica has anything.
+/// A blob source that never finds a blob.
 struct NoPeers;
 
 impl BlobSource for NoPeers {
@@ -57,12 +56,12 @@ impl BlobSource for NoPeers {
     }
 }
 
-/// See the module.
+/// A log store that pads the start of an empty log with blank entries.
 #[derive(Clone)]
 struct FromZero(LogStore);
 
 impl FromZero {
-    /// Blank entries up to the first of `entries`, if the log has nothing yet.
+    /// Blank entries up to the first of `entries`, if the log is empty.
     async fn beginning(&mut self, entries: &[Entry]) -> Result<Vec<Entry>, io::Error> {
         let state = RaftLogStorage::<TokioTypes>::get_log_state(&mut self.0).await?;
         let first = entries.first().map_or(0, |entry| entry.log_id.index);
@@ -231,7 +230,7 @@ fn a_vote_is_given_only_once_it_is_synced() {
     let (FromZero(mut log), _machine) = stores(&shelf);
     let vote = Vote::new(1, ReplicaId(1));
     let mut saved = pin!(RaftLogStorage::<TokioTypes>::save_vote(&mut log, &vote));
-    assert!(saved.as_mut().now_or_never().is_none(), "a power cut takes it back");
+    assert!(saved.as_mut().now_or_never().is_none(), "an unsynced vote would not survive a power cut");
     shelf.pump();
     let saved = saved.now_or_never().expect("it is synced");
     saved.expect("the shelf is well");

@@ -1,9 +1,9 @@
-//! What a replica's state comes to at one entry of its log, so that the replicas of a group can be compared (DESIGN D14).
+//! Digests of a replica's state at one log entry, for comparing the replicas of a group (DESIGN D14).
 //!
 //! Invariants
-//! - The digest covers every row of the state as it is after that entry and before the next; bodies are covered by the hashes
-//!   that rows have of them.
-//! - Nothing waits for it: neither `apply` nor the next entry. A shelf takes one at a time, and users go first.
+//! - The digest covers every row of the state after that entry and before the next. Bodies are covered through their hashes in
+//!   the rows.
+//! - Neither `apply` nor the next entry waits for it. A shelf computes one digest at a time and yields to user traffic.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -15,7 +15,7 @@ use shelf::{KeyRange, Shelf, ShelfError, StateView};
 use crate::limits::{DIGEST_PAGE_BYTES, DIGESTS_KEPT};
 use crate::watched::Watched;
 
-/// What a state comes to. Those of different levels cannot be compared: a level may change how a digest is taken.
+/// The hash of a state. Digests of different levels are not comparable, because a level may change the algorithm.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Digest {
     /// The level of the state.
@@ -37,7 +37,7 @@ impl fmt::Debug for Digest {
 }
 
 impl Digest {
-    /// Of a state of this level. Blocks on the disk, for a group of any size. Ends early when the shelf does.
+    /// Hashes a state of this level. Blocks on the disk for as long as the group's size requires. Stops early if the shelf ends.
     fn of(view: &StateView, level: Level, shelf: &Shelf) -> Result<Self, ShelfError> {
         let mut hasher = blake3::Hasher::new();
         let (mut page, mut outcome) = (0, Ok(()));
@@ -60,14 +60,14 @@ impl Digest {
     }
 }
 
-/// The digests that a replica has taken lately, and those that it is at.
+/// A replica's recent and pending digests.
 #[derive(Default)]
 pub(crate) struct Digests(Watched<VecDeque<(LogIndex, Taking)>>);
 
-/// How far a digest is.
+/// The status of a digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Taking {
-    /// It waits for its turn, or is being taken.
+    /// Queued or being computed.
     UnderWay,
     Taken(Digest),
     /// The shelf could not be read.
@@ -75,7 +75,7 @@ pub(crate) enum Taking {
 }
 
 impl Digests {
-    /// The digest at `index` is going to be taken.
+    /// Registers a pending digest at `index`.
     pub(crate) fn begin(&self, index: LogIndex) {
         self.0.modify(|kept| {
             kept.push_back((index, Taking::UnderWay));
@@ -84,8 +84,8 @@ impl Digests {
         });
     }
 
-    /// Takes the digest of `view`, the state as it is after the entry at `index` and at its `level`, unless nobody can ask for it any more.
-    /// Blocks on the disk.
+    /// Computes the digest of `view`, the state after the entry at `index` at its `level`. Does nothing if that digest was
+    /// already evicted. Blocks on the disk.
     pub(crate) fn take(&self, index: LogIndex, level: Level, view: &StateView, shelf: &Shelf) {
         if self.at(index).is_none() {
             return;
@@ -93,7 +93,7 @@ impl Digests {
         let taken = match Digest::of(view, level, shelf) {
             Ok(digest) => Taking::Taken(digest),
             Err(error) => {
-                tracing::info!(%index, %error, "a digest was not taken");
+                tracing::info!(%index, %error, "failed to compute a digest");
                 Taking::Failed
             }
         };
@@ -103,13 +103,13 @@ impl Digests {
         });
     }
 
-    /// How far the digest at `index` is; `None` when it is not kept.
+    /// The status of the digest at `index`, or `None` if it is not cached.
     pub(crate) fn at(&self, index: LogIndex) -> Option<Taking> {
         let kept = self.0.borrow();
         kept.iter().find(|(at, _)| *at == index).map(|(_, taking)| *taking)
     }
 
-    /// Waits until the digest at `index` is taken, or never will be.
+    /// Waits until the digest at `index` is computed, or never will be.
     pub(crate) async fn wait_for(&self, index: LogIndex) {
         let is_over = |kept: &VecDeque<(LogIndex, Taking)>| {
             let mut later = kept.iter().filter(|(at, _)| *at >= index);
@@ -129,7 +129,7 @@ mod tests {
 
     use super::*;
 
-    /// Replicas that run different programs are compared, too. The golden logs of `mailstore` have digests of the same form.
+    /// Replicas that run different versions are compared too. The golden logs of `mailstore` have digests of the same form.
     #[test]
     fn a_state_comes_to_the_same_digest_as_ever() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();

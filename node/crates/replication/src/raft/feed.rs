@@ -1,10 +1,10 @@
-//! Change feeds of one group on this node: events that `apply` emitted, to those who follow their topic.
+//! Local change feeds of one group. Delivers events from `apply` to the subscribers of their topic.
 //!
 //! Invariants
-//! - Events reach a subscriber in the order of the log. One that does not keep up loses events, and is told so with the last
-//!   that it gets, whether more happens or not.
-//! - Delivering never waits.
-//! - When the replica stops that the events come from, or its disk hangs, its subscribers are handed on.
+//! - Events reach a subscriber in log order. A slow subscriber loses events, and its last queued event is then `Lagged`, whether
+//!   or not more follow.
+//! - Delivery never blocks.
+//! - When the source replica stops or its disk hangs, its subscribers move to another replica.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -22,7 +22,7 @@ struct Following {
     is_closed: bool,
 }
 
-/// Who follows what in one group.
+/// The subscribers of one group, by topic.
 #[derive(Default)]
 pub(crate) struct FeedHub {
     following: Mutex<Following>,
@@ -33,26 +33,26 @@ impl FeedHub {
         self.following.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Has `subscriber` follow `topic` from now on, until its feed is dropped. Gives it back once there will be no events any more.
+    /// Subscribes to `topic` until the feed is dropped. Returns the subscriber as an error if the hub is closed.
     pub(crate) fn subscribe(&self, topic: u64, subscriber: Sender<FeedEvent>) -> Result<(), Sender<FeedEvent>> {
         let mut following = self.lock();
         if following.is_closed {
             return Err(subscriber);
         }
         let subscribers = following.topics.entry(topic).or_default();
-        // Where nothing happens, nobody else notices who is gone.
+        // On an idle topic, this is the only place that removes closed subscribers.
         subscribers.retain(|subscriber| !subscriber.is_closed());
         subscribers.push(subscriber);
         Ok(())
     }
 
-    /// There will be no more events. Returns who waits for some, by topic.
+    /// Closes the hub. Returns its subscribers with their topics.
     pub(crate) fn close(&self) -> Vec<(u64, Sender<FeedEvent>)> {
         self.lock().is_closed = true;
         self.hand_on()
     }
 
-    /// Returns who waits for events, by topic, and tells them of none any more.
+    /// Removes all subscribers and returns them with their topics.
     pub(crate) fn hand_on(&self) -> Vec<(u64, Sender<FeedEvent>)> {
         let topics = std::mem::take(&mut self.lock().topics);
         let of_topic = |(topic, subscribers): (u64, Vec<Sender<FeedEvent>>)| {
@@ -82,7 +82,7 @@ impl FeedHub {
         }
     }
 
-    /// Everybody may have missed something: the state was replaced by a snapshot.
+    /// Sends `Lagged` to all subscribers, after a snapshot has replaced the state.
     pub(crate) fn lag(&self) {
         let topics = &mut self.lock().topics;
         for subscribers in topics.values_mut() {
@@ -92,10 +92,10 @@ impl FeedHub {
     }
 }
 
-/// Returns whether the subscriber is still there.
+/// Queues an event. Returns whether the subscriber is still open.
 fn tell(subscriber: &Sender<FeedEvent>, event: &FeedEvent) -> bool {
     let told = match subscriber.capacity() {
-        // The last that waits says that something is missing.
+        // The last queued event is already `Lagged`.
         0 => return !subscriber.is_closed(),
         1 => subscriber.try_send(FeedEvent::Lagged),
         _ => subscriber.try_send(event.clone()),

@@ -1,4 +1,4 @@
-//! The level of a group as its state and log have it. `docs/developer/levels.md` has the life of a level.
+//! A group's level in its state and log. `docs/developer/levels.md` describes the life cycle of a level.
 //!
 //! Invariant: a group's level never falls.
 
@@ -11,7 +11,7 @@ use super::state_rows::StateRowError;
 use crate::record::{RecordError, open, seal};
 use crate::types::{CommandKind, Entry};
 
-/// The row of the replicated state that has the group's level; absent at the first one.
+/// The key of the group's level in the replicated state. The row is absent at the first level.
 const LEVEL: &[u8] = &[0xFF, 0x03];
 
 /// The level of a state.
@@ -24,8 +24,7 @@ fn read(row: Option<Bytes>) -> Result<LevelMark, StateRowError> {
     Ok(mark.map(|(mark, _)| mark).unwrap_or_default())
 }
 
-/// Applies an entry that has the group take up a level, and returns the group's level from then on. An entry that comes again
-/// changes nothing.
+/// Applies an entry that raises the group's level, and returns the resulting level. Idempotent.
 pub(crate) fn take_up(txn: &mut StateTxn<'_>, payload: &Bytes) -> Result<Level, StateRowError> {
     let (wanted, _) = open::<LevelMark>("level", payload)?;
     let now = read(txn.get(LEVEL)?)?;
@@ -35,7 +34,7 @@ pub(crate) fn take_up(txn: &mut StateTxn<'_>, payload: &Bytes) -> Result<Level, 
     Ok(wanted.level.max(now.level))
 }
 
-/// The highest level that any of `entries` has their group take up.
+/// The highest level that any of `entries` activates.
 pub(crate) fn taken_up_by(entries: &[Entry]) -> Result<Option<LevelMark>, RecordError> {
     let mut highest = None;
     for entry in entries {

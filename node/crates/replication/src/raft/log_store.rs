@@ -2,14 +2,14 @@
 //!
 //! Invariants
 //! - Only votes wait for the disk inside openraft's core; appends report through their callback.
-//! - Entries are split: the head goes to the log, the blob beside it, in one batch (DESIGN D3). Only
-//!   [`LogReader::limited_get_log_entries`], which feeds replication, puts blobs back.
-//! - A reader's error is fatal to a leader, so a blob that is missing or damaged here is first asked of another replica. If
-//!   nobody has it and its entry is applied, it travels as lost ([`piece::lost`]): one piece must not keep a group from being
-//!   copied.
-//! - openraft does not wait for the readers of a leader that steps down. They may ask for entries that the next leader has cut off,
-//!   so they get no error.
-//! - A blob of a later program is not damaged. Its replica stops, and leaves the lead to one that knows it.
+//! - Entries are split: the head goes to the log and the blob beside it, in one batch (DESIGN D3). Only
+//!   [`LogReader::limited_get_log_entries`], which feeds replication, reattaches blobs.
+//! - A reader's error is fatal to a leader, so a missing or damaged blob is first fetched from another replica. If none has it
+//!   and its entry is applied, it is sent as lost ([`piece::lost`]). One piece must not prevent a group from being copied.
+//! - openraft does not wait for the readers of a leader that steps down. They may request entries that the next leader has
+//!   truncated, so they get no error.
+//! - A blob written by a later version does not count as damaged. The replica stops and leaves leadership to one that supports
+//!   it.
 
 use std::fmt::Debug;
 use std::io;
@@ -30,13 +30,13 @@ use crate::limits::{READ_BYTES_MAX, REPLICATE_BYTES_MAX};
 use crate::record::{Record, RecordError};
 use crate::types::{CommandKind, Entry, GroupTypes, LeaderId, LogId, Vote};
 
-/// Where a replica gets the stored record of a blob from when its own is missing or damaged.
+/// The fallback source for a blob record that is missing or damaged locally.
 pub(crate) trait BlobSource: Send + Sync + 'static {
-    /// The record of the blob at `index`, from another replica of the same group; `None` when nobody in reach has it.
+    /// Fetches the blob record at `index` from another replica of the group. Returns `None` if no reachable replica has it.
     fn fetch(&self, index: LogIndex) -> BoxFuture<'_, Option<Bytes>>;
 }
 
-/// How far a replica's own log is on its disk, as far as it was appended in this run.
+/// The last log id that this run has appended and synced to disk.
 #[derive(Clone, Default)]
 pub(crate) struct Synced(Arc<Mutex<Option<LogId>>>);
 
@@ -56,15 +56,15 @@ impl Synced {
 pub(crate) struct LogStore {
     store: ReplicaStore,
     source: Arc<dyn BlobSource>,
-    /// Bytes appended; whoever purges sets it back.
+    /// Bytes appended. The purging task resets it.
     grown: Arc<AtomicU64>,
     synced: Synced,
-    /// Of a reader: the leader that the vote named when openraft asked for it.
+    /// For a reader: the leader named by the vote when openraft created the reader.
     reads_for: Option<LeaderId>,
 }
 
 impl LogStore {
-    /// Builds on a replica of a shelf, and counts appended bytes in `grown`.
+    /// Wraps a shelf's replica. Counts appended bytes in `grown`.
     #[must_use]
     pub(crate) fn new(store: ReplicaStore, source: Arc<dyn BlobSource>, grown: Arc<AtomicU64>) -> Self {
         Self {
@@ -76,7 +76,7 @@ impl LogStore {
         }
     }
 
-    /// How far this log is on the disk. Kept up to date.
+    /// A live handle to this log's synced position.
     pub(crate) fn synced(&self) -> Synced {
         self.synced.clone()
     }
@@ -99,12 +99,12 @@ impl LogStore {
         self.store.shelf().run_io(call).await
     }
 
-    /// The leader and term of the present vote.
+    /// The leader and term of the current vote.
     fn voted_for(&self) -> Option<LeaderId> {
         Some(Vote::from_record(&self.store.vote()?).ok()?.leader_id)
     }
 
-    /// Entries of `range` as far as the log has them, without blobs.
+    /// The entries of `range` that the log has, without blobs.
     async fn read_stripped(&self, range: Range<u64>) -> Result<Vec<Entry>, io::Error> {
         let mut entries = Vec::new();
         let mut from = range.start;
@@ -134,7 +134,7 @@ impl LogStore {
         read.await.map_err(io_error)
     }
 
-    /// One page with blobs. What never left memory needs no check.
+    /// One page with blobs. Blobs served from memory need no verification.
     async fn read_page_with_blobs(&self, range: Range<u64>) -> Result<Vec<Entry>, io::Error> {
         let range = LogIndex(range.start)..LogIndex(range.end);
         if let Some(page) = self.store.try_read_tail(range.clone(), REPLICATE_BYTES_MAX, true)
@@ -158,7 +158,7 @@ impl LogStore {
         Ok(entries)
     }
 
-    /// The blob that was read here if it is whole; else another replica's.
+    /// Returns the local blob if it is intact, or else another replica's copy.
     async fn checked_blob(&self, index: LogIndex, read: Option<Bytes>) -> Result<Bytes, io::Error> {
         match pieces::whole(self.shelf().label(), Ok(read)).map_err(io_error)? {
             Some(record) => Ok(record),
@@ -166,21 +166,21 @@ impl LogStore {
         }
     }
 
-    /// The record of a blob that is missing or damaged here, from another replica; it is put back here. What nobody has is lost.
+    /// Fetches a missing or damaged blob from another replica and repairs the local copy. If no replica has it, the blob is lost.
     pub(crate) async fn fetch_and_mend(&self, index: LogIndex) -> Result<Bytes, io::Error> {
         let (group, replica) = (self.store.group(), self.store.id());
         tracing::warn!(%group, %replica, %index, "blob is missing or damaged here, asking another replica");
         let fetched = self.source.fetch(index).await;
         let store = self.store.clone();
         let Some(record) = fetched.filter(|record| piece::verify(record).is_ok()) else {
-            // Until then it is what a majority has yet to take.
+            // An entry that is not yet applied may still have to reach a majority, so it cannot be declared lost.
             let is_applied =
                 move || Ok(state_rows::held_state(&store)? >= Some(index) && store.keep_lost(index).is_ok());
             if !self.run_io(is_applied).await.map_err(io_error)? {
                 let text = format!("blob {index} of replica {replica} is damaged, and no other replica has it yet");
                 return Err(io::Error::new(io::ErrorKind::InvalidData, text));
             }
-            tracing::error!(%group, %replica, %index, "a piece of a body is lost: no copy in reach is whole");
+            tracing::error!(%group, %replica, %index, "a piece of a body is lost: no reachable replica has an intact copy");
             return Ok(piece::lost());
         };
         let mended = record.clone();
@@ -190,7 +190,7 @@ impl LogStore {
     }
 }
 
-/// The entry of a head, with its blob.
+/// Decodes an entry's head and attaches its blob.
 fn attached(head: &Bytes, blob: Option<Bytes>) -> Result<Entry, RecordError> {
     let mut entry = Entry::from_record(head)?;
     if let EntryPayload::Normal(command) = &mut entry.payload {
@@ -199,7 +199,7 @@ fn attached(head: &Bytes, blob: Option<Bytes>) -> Result<Entry, RecordError> {
     Ok(entry)
 }
 
-/// Half open, as the log counts.
+/// Converts to the half-open range that the log uses.
 fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
     let start = match range.start_bound() {
         Bound::Included(start) => *start,
@@ -214,7 +214,7 @@ fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
     start..end
 }
 
-/// A callback that only reports: the shelf stops itself when a write fails, so nobody has to wait for it.
+/// A callback that only logs errors. The shelf stops itself when a write fails, so no caller has to wait.
 fn report(what: &'static str) -> Done {
     Box::new(move |outcome| {
         if let Err(error) = outcome {
@@ -231,7 +231,7 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
         self.read_stripped(half_open(&range)).await
     }
 
-    /// In pages, since what is to be applied after a restart may be much.
+    /// Reads in pages, because the backlog after a restart may be large.
     async fn entries_stream<RB>(&mut self, range: RB) -> impl Stream<Item = Result<Entry, io::Error>> + OptionalSend
     where
         RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
@@ -264,12 +264,12 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, io::Error> {
         let read = self.read_page_with_blobs(start..end).await;
         if !read.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reads_for != self.voted_for() {
-            // openraft takes this for a heartbeat, sees that the leader has changed, and ends the stream.
+            // openraft treats this as a heartbeat, sees that the leader has changed, and ends the stream.
             return Ok(Vec::new());
         }
         let entries = read?;
         if entries.is_empty() && start < end {
-            // Purged meanwhile. After an empty answer a leader would ask again for ever.
+            // The entries were purged. After an empty result the leader would retry forever.
             let text = format!(
                 "entries from {start} on are no longer in the log of replica {}",
                 self.store.id()
@@ -373,7 +373,7 @@ mod tests {
     use crate::raft::pieces::of_later_program;
     use crate::types::TokioTypes;
 
-    /// Nobody may be asked for anything.
+    /// A blob source that must never be called.
     struct Nobody;
 
     impl BlobSource for Nobody {

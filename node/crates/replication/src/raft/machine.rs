@@ -1,9 +1,9 @@
-//! openraft's state machine over the one that the layer above supplies: client sessions, log time and membership around its
-//! `apply`, everything of some consecutive entries in one batch on the shelf.
+//! Adapts the application's state machine to openraft. It adds client sessions, log time and membership around `apply`, and
+//! writes consecutive entries to the shelf in one batch.
 //!
 //! Invariants
 //! - State and applied log id change in one batch, which is written after the entries that it reflects.
-//! - Replies and feed events leave only after that batch is written. In the system group it is also synced first.
+//! - Replies and feed events are sent only after that batch is written. In the system group it is also synced first.
 //! - The group's level never falls.
 
 use std::ops::ControlFlow;
@@ -35,16 +35,16 @@ use crate::types::{
 };
 use crate::watched::Watched;
 
-/// What openraft knows of a snapshot.
+/// openraft's snapshot metadata.
 pub(crate) type GroupSnapshotMeta = SnapshotMeta<LeaderId, mail_model::ReplicaId, ReplicaPlace>;
-/// A snapshot with its meta.
+/// A snapshot with its metadata.
 pub(crate) type RaftSnapshot = Snapshot<LeaderId, mail_model::ReplicaId, ReplicaPlace, GroupSnapshot>;
 
-/// A snapshot of a group: a view on the side that has it, gathered rows on the side that takes it.
+/// A snapshot of a group: a view on the sender, staged rows on the receiver.
 pub(crate) enum GroupSnapshot {
-    /// State and blobs of a replica as they were when it was built, and that replica.
+    /// A replica's state and blobs when the snapshot was built, and that replica.
     View(StateView, Machine),
-    /// Complete, next to the present state of the replica that is to install it.
+    /// Fully staged beside the current state of the replica that will install it.
     Staged(Gathered),
 }
 
@@ -59,12 +59,12 @@ pub(crate) struct Machine {
     feeds: Arc<FeedHub>,
     digests: Arc<Digests>,
     transfers: Arc<Transfers>,
-    /// Whether openraft was given a snapshot or gave one.
+    /// Whether openraft has built or installed a snapshot.
     has_snapshot: Arc<AtomicBool>,
 }
 
 impl Machine {
-    /// Builds on a replica of a shelf. Blocks on the disk.
+    /// Opens the state of a shelf's replica. Blocks on the disk.
     ///
     /// # Errors
     /// When the applied state cannot be read.
@@ -89,25 +89,25 @@ impl Machine {
         })
     }
 
-    /// The replica below.
+    /// The underlying replica store.
     #[must_use]
     pub(crate) fn store(&self) -> &ReplicaStore {
         &self.store
     }
 
-    /// The state machine above.
+    /// The application's state machine.
     #[must_use]
     pub(crate) fn app(&self) -> &Arc<dyn StateMachine> {
         &self.app
     }
 
-    /// Who follows this group here.
+    /// The local subscribers of this group.
     #[must_use]
     pub(crate) fn feeds(&self) -> &FeedHub {
         &self.feeds
     }
 
-    /// What the state came to at entries that asked for it.
+    /// The state digests at check entries.
     #[must_use]
     pub(crate) fn digests(&self) -> &Digests {
         &self.digests
@@ -129,7 +129,7 @@ impl Machine {
         state_rows::membership(&self.store, &self.store.state_view()?)
     }
 
-    /// Has the state machine above answer a read against what is applied now. Blocks on the disk.
+    /// Runs a query against the applied state. Blocks on the disk.
     ///
     /// # Errors
     /// When the state cannot be read.
@@ -137,7 +137,7 @@ impl Machine {
         self.answer(&self.store.state_view()?, request)
     }
 
-    /// The same, if all that it takes is in memory. Never waits for the disk.
+    /// Like `query`, if all needed data is in memory. Never waits for the disk.
     pub(crate) fn query_in_memory(&self, request: &[u8]) -> Option<(Token, Bytes)> {
         self.answer(&self.store.memory_view()?, request).ok()
     }
@@ -153,20 +153,20 @@ impl Machine {
         self.app.grows(payload)
     }
 
-    /// The group's level as far as this replica has applied its log.
+    /// The group's level at this replica's applied index.
     #[must_use]
     pub(crate) fn level(&self) -> Level {
         Level(self.level.load(Ordering::Relaxed))
     }
 
-    /// How far this replica has applied.
+    /// The applied index.
     #[must_use]
     pub(crate) fn applied(&self) -> &Watched<Token> {
         &self.applied
     }
 
-    /// Applies entries that follow what was applied before, and tells whoever waits for them: from here, since openraft's tasks
-    /// would be woken before them otherwise. Blocks on the disk.
+    /// Applies the next entries and notifies their waiters directly. Otherwise openraft's tasks would be woken before them.
+    /// Blocks on the disk.
     fn apply_and_tell<C: GroupTypes>(
         &self,
         entries: &[Entry],
@@ -174,7 +174,7 @@ impl Machine {
     ) -> Result<(), ShelfError> {
         let (outcomes, events) = self.apply_entries(entries)?;
         if self.store.group() == GroupId::SYSTEM {
-            // A node reads this state without asking a leader (DESIGN D16), so a power cut must not take it back.
+            // A node reads this state without asking a leader (DESIGN D16), so it must survive a power cut.
             self.store.shelf().sync()?;
         }
         if let Some(last) = entries.last() {
@@ -188,7 +188,7 @@ impl Machine {
         Ok(())
     }
 
-    /// Applies entries that follow what was applied before. Blocks on the disk.
+    /// Applies the next entries. Blocks on the disk.
     pub(crate) fn apply_entries(
         &self,
         entries: &[Entry],
@@ -203,7 +203,7 @@ impl Machine {
         Ok((outcomes, events))
     }
 
-    /// Applies as many entries as make one batch of bearable size, at least one. Returns how many.
+    /// Applies one size-limited batch of at least one entry. Returns the number applied.
     fn apply_some(
         &self,
         entries: &[Entry],
@@ -228,7 +228,7 @@ impl Machine {
         let last = entries[taken - 1].log_id;
         state_rows::set_applied(&mut txn, &last);
         let changes = txn.finish();
-        // A disk in memory would copy its whole state for a view that is still open.
+        // An in-memory disk would copy its whole state if a view were still open.
         drop(view);
         self.store.write_state(LogIndex(last.index), &changes.batch)?;
         self.level.store(level.0, Ordering::Relaxed);
@@ -239,8 +239,8 @@ impl Machine {
         Ok(taken)
     }
 
-    /// An instance of openraft that was stopped may have applied more meanwhile than this one knows: it has to begin anew. An entry
-    /// that is applied twice would take its own body for one that nobody names.
+    /// Rejects an entry that is already applied. A stopped openraft instance may have applied more than this one knows, and this
+    /// one must then restart. Applying an entry twice would treat its body as unreferenced.
     fn expect_new(&self, view: &StateView, index: u64) -> Result<(), ShelfError> {
         let applied = state_rows::applied(&self.store, view)?;
         match applied.filter(|applied| index <= applied.index) {
@@ -253,7 +253,7 @@ impl Machine {
         }
     }
 
-    /// Has the digest taken of the state as it is now, beside everything else. When that fails, the others hear no digest.
+    /// Starts a background digest of the current state. If it fails, the other replicas get no digest.
     fn take_digest(&self, index: LogIndex) -> Result<(), ShelfError> {
         let (view, digests, shelf) = (
             self.store.state_view()?,
@@ -261,7 +261,7 @@ impl Machine {
             self.store.shelf().clone(),
         );
         digests.begin(index);
-        // A shelf that takes no more work has no replica that anybody asks.
+        // If the shelf accepts no more work, its replicas receive no digest requests either.
         let level = self.level();
         drop(
             self.store
@@ -271,7 +271,7 @@ impl Machine {
         Ok(())
     }
 
-    /// `level` is the group's at this entry, and after it.
+    /// `level` is the group's level at this entry, and is updated if the entry raises it.
     fn apply_one(
         &self,
         txn: &mut StateTxn<'_>,
@@ -320,7 +320,7 @@ impl Machine {
             },
         };
         if command.blob_len.is_some() {
-            // Nobody will ever name this entry's blob.
+            // Nothing will ever reference this entry's blob.
             txn.free_blob(LogIndex(index));
         }
         Ok(outcome)
@@ -338,7 +338,7 @@ impl Machine {
         Ok(RequestOutcome::Reply { index: at.index, reply })
     }
 
-    /// Shows the world what is written now.
+    /// Publishes the new applied index and the events.
     fn publish(&self, last: LogIndex, events: Vec<StateEvent>) {
         self.applied.replace(Token(last.0));
         self.feeds.deliver(events);
@@ -362,7 +362,7 @@ impl Machine {
         Ok(live.first() == Some(&index))
     }
 
-    /// Takes note of the level of a state that was installed.
+    /// Reloads the level after a snapshot is installed.
     async fn read_level(&self) -> Result<(), ShelfError> {
         let store = self.store.clone();
         let read = move || level_of(&store.state_view()?).map_err(|error| error.of(&store));
@@ -371,7 +371,7 @@ impl Machine {
         Ok(())
     }
 
-    /// Gathers another replica's view next to the present state. Blocks on the disk.
+    /// Stages another replica's view beside the current state. Blocks on the disk.
     fn gather(&self, tag: &[u8], view: &StateView) -> Result<Gathered, ShelfError> {
         self.store.forget_staged()?;
         let staging = self.store.stage(tag)?;
@@ -398,7 +398,7 @@ fn is_check(entry: &Entry) -> bool {
     matches!(&entry.payload, EntryPayload::Normal(command) if command.kind == CommandKind::Check)
 }
 
-/// Copies all rows of a view, in batches of bearable size.
+/// Copies all rows of a view in size-limited batches.
 fn copy_state(view: &StateView, staging: &Staging<'_>) -> Result<(), ShelfError> {
     let mut outcome = Ok(());
     let mut page: Vec<(Vec<u8>, Bytes)> = Vec::new();
@@ -435,7 +435,7 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
     where
         Strm: Stream<Item = Result<EntryResponder<C>, io::Error>> + Unpin + OptionalSend,
     {
-        // Not `ready_chunks`, which allocates room for the largest batch each time.
+        // `ready_chunks` would allocate capacity for the largest batch every time.
         let mut stream = entries.fuse();
         while let Some(first) = stream.next().await {
             let ready = iter::from_fn(|| stream.next().now_or_never().flatten());
@@ -474,8 +474,8 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         Ok(())
     }
 
-    /// There is one once one was built or installed, and whenever entries were purged: made of what is applied now, which
-    /// reaches past any purge.
+    /// A snapshot exists once one was built or installed, or entries were purged. It is built from the applied state, which
+    /// covers any purged entries.
     async fn get_current_snapshot(&mut self) -> Result<Option<RaftSnapshot>, io::Error> {
         let machine = self.clone();
         let read = self.store.shelf().run_io(move || {

@@ -1,17 +1,17 @@
-//! What openraft asks for: a log, a state machine, snapshots and a network for each replica, over a shelf and a transport.
+//! openraft's storage and network traits for each replica (log, state machine, snapshots, network), on a shelf and a transport.
 //!
 //! | state | written by | read by |
 //! |---|---|---|
 //! | [`log_store::LogStore`]: log and vote | openraft | openraft, other replicas |
-//! | [`machine::Machine`]: the applied state, with what it remembers of requests | openraft, one batch at a time | queries, snapshots, digests |
-//! | [`feed::FeedHub`]: who follows the group here | subscribers | the machine, which tells them |
-//! | [`seen::SeenTable`]: what other replicas promised | the network, as they do | a node that starts |
+//! | [`machine::Machine`]: the applied state, including client sessions | openraft, one batch at a time | queries, snapshots, digests |
+//! | [`feed::FeedHub`]: the group's local subscribers | subscribers | the machine, which notifies them |
+//! | [`seen::SeenTable`]: what other replicas promised | the network, on each acknowledgement | a starting node |
 //!
 //! Invariants
-//! - No type of openraft's is stored or sent in its own form.
-//! - What is newer than this program knows is refused, and stays as it is.
+//! - No openraft type is stored or sent in openraft's own encoding.
+//! - Data from a later version is rejected and left unchanged.
 //!
-//! Must not know: which replicas run here, which nodes are well.
+//! Must not know: which replicas run here, and which nodes are healthy.
 
 pub(crate) mod commit_news;
 #[cfg(test)]
@@ -34,24 +34,24 @@ use std::io;
 use shelf::{Done, ErrorClass, ReplicaStore, ShelfError};
 use tokio::sync::oneshot;
 
-/// A shelf's error as openraft wants it: the kind is for the log, the class stays inside.
+/// Wraps a shelf error for openraft. The I/O error kind is only for logging, and the error class stays in the wrapped error.
 fn io_error(error: ShelfError) -> io::Error {
     io::Error::other(error)
 }
 
-/// Has a replica's log, vote or state changed by `change`, and waits until that is durable or the shelf has failed.
+/// Runs `change` on a replica's log, vote or state, and waits until it is durable or the shelf has failed.
 ///
 /// # Errors
-/// When it cannot be written; the shelf has failed then.
+/// The write failed, and so has the shelf.
 pub(crate) async fn durably(store: &ReplicaStore, change: impl FnOnce(Done) + Send) -> Result<(), ShelfError> {
     let (tell, told) = oneshot::channel();
-    // Whoever waits may be gone; it is written all the same.
+    // The waiter may be gone. The write completes regardless.
     change(Box::new(move |outcome| drop(tell.send(outcome))));
     let closed = |error| ShelfError::new(store.shelf().label(), ErrorClass::Closed, "write log", error);
     tokio::select! {
         biased;
         outcome = told => outcome.unwrap_or_else(|error| Err(closed(error))),
-        // A batch that hangs in the disk never calls back.
+        // A batch that hangs on the disk never calls back.
         error = store.shelf().failed() => Err(error),
     }
 }

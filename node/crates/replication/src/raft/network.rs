@@ -37,7 +37,7 @@ pub(crate) struct PeerFactory<C> {
 }
 
 impl<C> PeerFactory<C> {
-    /// `log` is this replica's own; what peers acknowledge is noted in `seen`.
+    /// `log` is this replica's log. Peers' acknowledgements are recorded in `seen`.
     pub(crate) fn new(transport: Arc<dyn ReplicaTransport>, seen: Arc<SeenTable>, log: LogStore) -> Self {
         Self {
             transport,
@@ -75,17 +75,17 @@ impl<C: GroupTypes> RaftNetworkFactory<C> for PeerFactory<C> {
     }
 }
 
-/// A replica elsewhere.
+/// The client for one other replica.
 pub(crate) struct Peer<C> {
     target: ReplicaId,
     place: ReplicaPlace,
     transport: Arc<dyn ReplicaTransport>,
     seen: Arc<SeenTable>,
-    /// Of this replica.
+    /// The local replica's log.
     log: LogStore,
-    /// All that this replica sends entries to.
+    /// All followers of the local replica.
     followers: Followers,
-    /// Up to which index this one has said to have them.
+    /// The last index that this peer has acknowledged.
     has: Arc<AtomicU64>,
     synced: Synced,
     _types: PhantomData<C>,
@@ -120,7 +120,7 @@ impl<C: GroupTypes> Peer<C> {
             TransportError::NoReply(..) => RPCError::Network(NetworkError::new(&error)),
         })?;
         match rpc::read_reply(&reply) {
-            // Not there, or stopped: worth a pause before the next try.
+            // The replica is missing or stopped. `Unreachable` makes openraft back off.
             Ok((ReplyRow::Refused { reason }, _)) => Err(RPCError::Unreachable(Unreachable::from_string(reason))),
             Ok((ReplyRow::Newer { upto }, _)) => {
                 let reason = format!("its program knows levels up to {upto}");
@@ -150,7 +150,7 @@ impl<C: GroupTypes> Peer<C> {
     }
 }
 
-/// What a peer acknowledges is on its disk, and remembered here (DESIGN D10).
+/// Records a peer's acknowledgements, which are durable on its disk (DESIGN D10).
 impl<C: GroupTypes> Peer<C> {
     fn note_acknowledged(&self, rpc: &AppendEntriesRequest<C>, reply: &AppendEntriesResponse<C>) {
         let upto = match reply {
@@ -167,9 +167,9 @@ impl<C: GroupTypes> Peer<C> {
     }
 }
 
-/// The peer speaks another protocol than we do.
+/// The error for a peer that speaks a different protocol.
 fn odd_reply<C: GroupTypes>() -> RPCError<C> {
-    RPCError::Network(NetworkError::from_string("the reply does not fit the request"))
+    RPCError::Network(NetworkError::from_string("the reply does not match the request"))
 }
 
 impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {

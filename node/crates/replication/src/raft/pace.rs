@@ -1,9 +1,9 @@
-//! The pace of transfers: who moves much to or from a shelf takes turns, and users go first.
+//! Throttles bulk transfers to and from a shelf. Transfers run one step at a time and yield to user traffic.
 //!
 //! Invariants
-//! - One step of one transfer at a time works on a shelf, however many groups are being rebuilt.
-//! - On a shelf without users a transfer never pauses.
-//! - A transfer always gets on: it pauses a bounded time for each [`PACED_BYTES`].
+//! - Only one transfer step runs on a shelf at a time, however many groups are being rebuilt.
+//! - A transfer never pauses on a shelf without user traffic.
+//! - A transfer always progresses: the pause per [`PACED_BYTES`] is bounded.
 
 use std::mem;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use shelf::{BulkWork, Shelf, ShelfError};
 use crate::limits::{PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MAX, PACE_PAUSE_MS_MIN, PACED_BYTES, USERS_PRESENT_MS};
 use crate::types::GroupTypes;
 
-/// Runs one step of a transfer on an I/O thread, in its turn. `step` also returns how many bytes it has read or written.
+/// Runs one transfer step on an I/O thread, under the shelf's throttle. `step` also returns the bytes that it read or wrote.
 ///
 /// # Errors
 /// Those of `step`, or the one that ended the shelf.
@@ -34,7 +34,7 @@ pub(crate) async fn in_turn<C: GroupTypes, T: Send + 'static>(
     Ok(outcome)
 }
 
-/// The pause that is due before the next step. It grows with the time of the last steps, so a slow disk gets longer ones.
+/// The pause before the next step. It grows with the duration of the last steps, so a slow disk gets longer pauses.
 fn next_pause(work: &mut BulkWork, has_had_users: bool) -> Option<Duration> {
     if has_had_users {
         work.users_for = Duration::from_millis(USERS_PRESENT_MS);
@@ -54,7 +54,7 @@ fn next_pause(work: &mut BulkWork, has_had_users: bool) -> Option<Duration> {
 mod tests {
     use super::*;
 
-    /// The pause, in milliseconds, after a step that has moved and taken so much.
+    /// The pause in milliseconds after a step of this size and duration.
     fn after(work: &mut BulkWork, bytes: usize, took_ms: u64, has_had_users: bool) -> Option<u64> {
         work.bytes += bytes;
         work.took += Duration::from_millis(took_ms);

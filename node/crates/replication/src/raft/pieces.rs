@@ -1,14 +1,14 @@
-//! Whether the record of a piece that was read here may be used, or another replica's has to take its place.
+//! Checks whether a locally read piece record is usable or must be replaced by another replica's.
 
 use bytes::Bytes;
 use shelf::piece::{self, PieceError};
 use shelf::{ErrorClass, ShelfError, ShelfLabel};
 
-/// The record if it is whole; `None` if it is damaged or not there.
+/// Returns the record if it is intact, and `None` if it is damaged or missing.
 ///
 /// # Errors
-/// Of class [`ErrorClass::Newer`] for a record that a later program wrote: it may be right, so nothing may take its place. Else
-/// what the shelf reports, but for damage.
+/// [`ErrorClass::Newer`] for a record from a later version, which may be valid and must not be replaced. Also any shelf error
+/// other than damage.
 pub(crate) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>) -> Result<Option<Bytes>, ShelfError> {
     let record = match read {
         Err(error) if error.class() == ErrorClass::Medium => None,
@@ -23,7 +23,7 @@ pub(crate) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>)
     }
 }
 
-/// The record of a piece in a form that only later programs know.
+/// A piece record in a format that only later versions support.
 #[cfg(test)]
 pub(crate) fn of_later_program() -> Bytes {
     let known = piece::encode(b"a body", piece::PiecePlace::Whole).expect("small");

@@ -1,13 +1,13 @@
-//! What this node saw from replicas elsewhere, for the day on which one of them comes back and has forgotten it (DESIGN
-//! D10): the vote that it gave last, and how far its log reached on disk under that vote.
+//! Records what this node saw from other replicas, to detect one that returns with lost data (DESIGN D10): its last vote, and how
+//! far its log was durable under that vote.
 //!
 //! Invariants
-//! - Only what is on the replica's disk is noted: votes that it gave or campaigned with, entries that it acknowledged.
-//! - A note only grows: by the vote, then by the log under it.
-//! - Under a later vote a log may be cut, so a note says nothing of a log below another vote. Nor need it: votes and
-//!   entries share one write-ahead log, so who still has the later vote has what was written before it.
+//! - Only data on the replica's disk is recorded: votes that it granted or campaigned with, and entries that it acknowledged.
+//! - A record only increases, ordered by vote and then by log id.
+//! - A later vote may truncate the log, so a record says nothing about the log under another vote. That is sufficient: votes and
+//!   entries share one write-ahead log, so a replica that still has the later vote has everything written before it.
 //!
-//! Nothing of it is stored. Who remembers nothing objects to nothing; that only weakens detection.
+//! The table is not persisted. A node without records raises no objection, which only weakens detection.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -18,7 +18,7 @@ use mail_model::ReplicaId;
 use crate::rpc::SeenRow;
 use crate::types::{LeaderId, LogId};
 
-/// What was seen of one replica.
+/// The last vote and entry seen from one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Seen {
     /// The vote that it held on disk.
@@ -53,16 +53,16 @@ impl fmt::Display for Seen {
     }
 }
 
-/// What a replica finds on its own disk.
+/// The vote and last entry on a replica's own disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Held {
     pub(crate) vote: Option<LeaderId>,
-    /// Of its log, or of its applied state if that reaches further.
+    /// The last log id of its log or of its applied state, whichever is later.
     pub(crate) last: Option<LogId>,
 }
 
 impl Held {
-    /// Whether it has forgotten something of what others saw.
+    /// Whether the replica has lost data that others saw from it.
     pub(crate) fn is_less_than(&self, seen: &Seen) -> bool {
         self.vote < Some(seen.vote) || (self.vote == Some(seen.vote) && self.last < seen.last)
     }
@@ -78,7 +78,7 @@ impl fmt::Display for Held {
     }
 }
 
-/// The notes of this node, by replica.
+/// This node's records, by replica.
 #[derive(Default)]
 pub(crate) struct SeenTable(Mutex<BTreeMap<ReplicaId, Seen>>);
 
@@ -87,7 +87,7 @@ impl SeenTable {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// `replica` has `vote` on its disk, and under it the log up to `last`.
+    /// Records that `replica` has `vote` on its disk, and the log up to `last` under that vote.
     pub(crate) fn note(&self, replica: ReplicaId, vote: LeaderId, last: Option<LogId>) {
         let now = Seen { vote, last };
         let mut rows = self.lock();
@@ -95,7 +95,7 @@ impl SeenTable {
         *row = now.max(*row);
     }
 
-    /// What is known of those of `replicas` that anything is known of.
+    /// The records that exist for `replicas`.
     pub(crate) fn of(&self, replicas: &[ReplicaId]) -> Vec<(ReplicaId, Seen)> {
         let rows = self.lock();
         let known = |replica: &ReplicaId| rows.get(replica).map(|seen| (*replica, *seen));

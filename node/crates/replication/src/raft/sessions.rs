@@ -1,21 +1,21 @@
-//! Exactly once: what a group remembers of requests, so that one that comes again is answered and not done twice
-//! (DESIGN D5).
+//! Exactly-once requests. A group stores request outcomes, so that a retry gets the same reply and is not applied twice (DESIGN
+//! D5).
 //!
 //! A front node has one session in each group; limits and errors call it a lane. Its rows are in the replicated state:
 //!
 //! | key | value |
 //! |---|---|
 //! | `FF 10` node | the session: incarnation, acked-below, and the outcomes of the last requests |
-//! | `FF 12` node, counter (big-endian) | an outcome that the session has no room for |
+//! | `FF 12` node, counter (big-endian) | an outcome that does not fit in the session row |
 //!
-//! Most senders have few requests under way, and acknowledge what came before with the next one: then the session is all
-//! there is, one row that is read from memory and written once for all entries of a batch.
+//! Most senders have few requests in flight, and each request acknowledges the earlier ones. Then only the session row exists. It
+//! is read from memory and written once per batch.
 //!
 //! Invariants
-//! - A request takes effect at most once, whatever is proposed how often, in whatever order.
-//! - acked-below only grows within an incarnation; no outcome lies under it, in the session or in a row of its own.
-//! - Rows of their own lie under `rows_below`, so that above it none has to be looked for.
-//! - An incarnation is replaced only by a later one, and its rows go with it.
+//! - A request takes effect at most once, however often and in whatever order it is proposed.
+//! - acked-below only grows within an incarnation. No outcome below it exists, in the session or in a separate row.
+//! - Separate rows have counters below `rows_below`, so higher counters need no lookup.
+//! - An incarnation is replaced only by a later one, which deletes its rows.
 
 use std::ops::ControlFlow;
 
@@ -32,18 +32,18 @@ use crate::types::{Incarnation, RequestId, RequestOutcome};
 const SESSION: u8 = 0x10;
 const OUTCOME: u8 = 0x12;
 
-/// What a group remembers of one front node.
+/// The session of one front node in a group.
 #[derive(Encode, Decode)]
 pub(crate) struct Session {
-    /// Requests of any other one do not count.
+    /// Requests from other incarnations are rejected.
     #[n(0)]
     incarnation: Incarnation,
-    /// Requests under it are answered and forgotten.
+    /// Requests below this counter are answered, and their outcomes deleted.
     #[n(1)]
     acked_below: u64,
     #[n(2)]
     outcomes: Vec<SessionOutcome>,
-    /// Outcomes that have rows of their own are of requests under it.
+    /// Outcomes in separate rows have counters below this.
     #[n(3)]
     rows_below: u64,
 }
@@ -52,7 +52,7 @@ pub(crate) struct Session {
 struct SessionOutcome {
     #[n(0)]
     counter: u64,
-    /// The row as it would stand by itself.
+    /// The outcome, encoded as for a separate row.
     #[cbor(n(1), with = "minicbor::bytes")]
     row: Vec<u8>,
 }
@@ -69,15 +69,15 @@ enum StoredOutcome {
     Cancelled,
 }
 
-/// What is known of a request before it is done.
+/// The result of looking up a request before it is applied.
 pub(crate) enum Known {
-    /// It must not be done (again).
+    /// It must not be applied, or not again.
     Done(RequestOutcome),
-    /// It may be done; the session is told of it then.
+    /// It may be applied. The caller then records its outcome in this session.
     New(Session),
 }
 
-/// Whether a row of the state is one of these.
+/// Whether a state key belongs to a session.
 pub(crate) fn has_key(key: &[u8]) -> bool {
     matches!(key, [0xFF, SESSION | OUTCOME, ..])
 }
@@ -98,7 +98,7 @@ fn outcome(row: &Bytes) -> Result<RequestOutcome, StateRowError> {
     })
 }
 
-/// Begins the session anew for a later incarnation of its node. The same one again changes nothing.
+/// Resets the session for a later incarnation of its node. Idempotent for the same incarnation.
 ///
 /// # Errors
 /// When the shelf fails or a row is damaged.
@@ -123,7 +123,7 @@ pub(crate) fn open_session(txn: &mut StateTxn<'_>, request: &RequestId) -> Resul
     Ok(RequestOutcome::Nothing)
 }
 
-/// What is known of a request.
+/// Looks up a request in its session.
 ///
 /// # Errors
 /// When the shelf fails or a row is damaged.
@@ -179,7 +179,7 @@ impl Session {
         self.incarnation == request.incarnation && request.counter < self.acked_below
     }
 
-    /// Keeps the reply of a request that was just done, and forgets those that its sender no longer needs.
+    /// Stores the reply of a request that was just applied, and deletes those that its sender has acknowledged.
     ///
     /// # Errors
     /// When the shelf fails.
@@ -195,7 +195,7 @@ impl Session {
 
     fn remember(mut self, txn: &mut StateTxn<'_>, request: &RequestId, row: Bytes) -> Result<(), StateRowError> {
         let node = request.node;
-        // A sender never acknowledges what it still asks.
+        // A sender never acknowledges a request that it is still sending.
         let acked_below = request.acked_below.min(request.counter);
         if acked_below > self.acked_below {
             self.delete_rows(txn, node, acked_below)?;
@@ -219,13 +219,13 @@ impl Session {
         Ok(())
     }
 
-    /// Gives an outcome a row of its own.
+    /// Stores an outcome in a separate row.
     fn set_apart(&mut self, txn: &mut StateTxn<'_>, node: NodeId, counter: u64, row: Bytes) {
         self.rows_below = self.rows_below.max(counter + 1);
         txn.put(outcome_key(node, counter), row);
     }
 
-    /// Deletes the rows of outcomes under `below`.
+    /// Deletes the outcome rows with counters below `below`.
     fn delete_rows(&self, txn: &mut StateTxn<'_>, node: NodeId, below: u64) -> Result<(), ShelfError> {
         let below = below.min(self.rows_below);
         if below <= self.acked_below {
@@ -296,7 +296,7 @@ mod tests {
         Bytes::from_static(text.as_bytes())
     }
 
-    /// All of these tests are one entry.
+    /// All these tests run within one entry.
     fn replied(text: &'static str) -> RequestOutcome {
         RequestOutcome::Reply {
             index: LogIndex(1),
@@ -380,7 +380,7 @@ mod tests {
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
         let large = Bytes::from(vec![b'x'; LANE_REPLY_BYTES_MAX]);
-        // The first one is still asked for, so nothing is acknowledged.
+        // The first request is still pending, so nothing is acknowledged.
         let last = 3 * LANE_OUTCOMES_MAX as u64;
         for counter in (2..last).chain([1]) {
             let reply = if counter == 7 { large.clone() } else { reply("small") };

@@ -1,4 +1,4 @@
-//! Rows of replication's own in the replicated state. Their keys begin with `FF`:
+//! Replication's own rows in the replicated state. Their keys begin with `FF`:
 //!
 //! | key | value |
 //! |---|---|
@@ -6,7 +6,7 @@
 //! | `FF 01` | membership with the entry that set it |
 //! | `FF 02` | log time: the highest leader's clock so far, in milliseconds since 1970 |
 //! | `FF 03` | the group's level (`level.rs`) |
-//! | `FF 10`, `FF 12` | what the group remembers of requests (`sessions.rs`) |
+//! | `FF 10`, `FF 12` | client sessions (`sessions.rs`) |
 //!
 //! Invariant: log time never falls.
 
@@ -27,13 +27,13 @@ pub(crate) enum StateRowError {
     /// The shelf failed.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
-    /// The row is not what was written.
+    /// The row cannot be decoded.
     #[error(transparent)]
     Record(#[from] RecordError),
 }
 
 impl StateRowError {
-    /// The same as an error of the replica's shelf.
+    /// Converts this to an error of the replica's shelf.
     pub(crate) fn of(self, store: &ReplicaStore) -> ShelfError {
         match self {
             Self::Shelf(error) => error,
@@ -67,7 +67,7 @@ pub(crate) fn log_time(store: &ReplicaStore, view: &StateView) -> Result<u64, Sh
     Ok(time.map_or(0, |(time, _)| time))
 }
 
-/// Log time of an entry that a leader has stamped with `stamped_ms`.
+/// Advances log time to `stamped_ms` if that is later. Returns the entry's log time.
 pub(super) fn advance_log_time(txn: &mut StateTxn<'_>, stamped_ms: u64) -> Result<u64, StateRowError> {
     let before = match txn.get(LOG_TIME)? {
         Some(row) => open::<u64>("log time", &row)?.0,
@@ -79,7 +79,7 @@ pub(super) fn advance_log_time(txn: &mut StateTxn<'_>, stamped_ms: u64) -> Resul
     Ok(stamped_ms.max(before))
 }
 
-/// What is on the disk of a vote, a log and the state above it. Blocks on the disk.
+/// Reads the vote and the last log id, from the log or the applied state. Blocks on the disk.
 pub(crate) fn held(store: &ReplicaStore) -> Result<Held, ShelfError> {
     let of = |error| damaged_row(store, &error);
     let vote = store.vote().map(|record| Vote::from_record(&record)).transpose();
@@ -94,7 +94,7 @@ pub(crate) fn held(store: &ReplicaStore) -> Result<Held, ShelfError> {
     })
 }
 
-/// How far the state on the disk has applied the log. Blocks on the disk.
+/// The applied index of the state on disk. Blocks on the disk.
 pub(super) fn held_state(store: &ReplicaStore) -> Result<Option<LogIndex>, ShelfError> {
     let applied = applied(store, &store.state_view()?)?;
     Ok(applied.map(|applied| LogIndex(applied.index)))

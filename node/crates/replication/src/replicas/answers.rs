@@ -1,4 +1,4 @@
-//! What other nodes ask of the replicas here, each by its id.
+//! Handlers for other nodes' requests to local replicas, addressed by replica id.
 
 use std::time::Duration;
 
@@ -20,21 +20,21 @@ use crate::rpc::{self, ReplyRow, RequestRow, not_here, refused};
 use crate::types::{GroupTypes, StoredMembership, Vote};
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Refuses what a retired replica asks for.
+    /// Refuses a request from a retired replica.
     fn refuse_retired(&self, candidate: &Vote) -> Option<Bytes> {
         let replica = candidate.leader_id.node_id;
         let is_retired = self.retired.has(replica);
         is_retired.then(|| refused(format!("replica {replica} is retired")))
     }
 
-    /// RequestVote, or its trial run.
+    /// Handles RequestVote or a pre-vote.
     pub(crate) async fn vote(&self, to: ReplicaId, request: VoteRequest<C>, pre_vote: bool) -> Bytes {
         let vote = request.vote;
         if let Some(refusal) = self.refuse_retired(&vote) {
             return refusal;
         }
         if !pre_vote {
-            // Who campaigns has its own vote on its disk.
+            // A candidate has its own vote on disk.
             self.seen.note(vote.leader_id.node_id, vote.leader_id, None);
         }
         match self.get(to) {
@@ -88,14 +88,14 @@ impl<C: GroupTypes> Replicas<C> {
         replica.append(request).await
     }
 
-    /// Answers AppendEntries that share a frame, each as if it had come alone. Those whose replicas hang get an empty answer.
+    /// Answers a batch of AppendEntries as if each had arrived alone. A stuck replica gets an empty reply.
     pub(crate) async fn append_shared(&self, lengths: &[u32], rest: Bytes) -> Bytes {
         let requests = match rpc::shared_parts(lengths, rest) {
             Ok(requests) => requests,
             Err(error) => return refused(error),
         };
         let answers = requests.into_iter().map(|request| async move {
-            // A copy, or the log's tail of one group would keep the entries of all others in memory.
+            // Copy the request, or one group's log tail would keep the entries of all others in memory.
             match rpc::read_request(&Bytes::copy_from_slice(&request)) {
                 Ok((row, rest)) => {
                     let within = Duration::from_millis(BEAT_WITHIN_MS);
@@ -108,7 +108,7 @@ impl<C: GroupTypes> Replicas<C> {
         rpc::shared_reply(&join_all(answers).await)
     }
 
-    /// Leadership is to go to `leader`.
+    /// Handles a leadership transfer to `leader`.
     pub(crate) async fn transfer(&self, to: ReplicaId, from: VoteRow, leader: ReplicaId) -> Bytes {
         match self.get(to) {
             Some(replica) => replica.transfer(from.into(), leader).await,
@@ -116,7 +116,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// Where the log of a replica ends, which may be doubtful.
+    /// Reports the end of a replica's log, even if the replica is doubtful.
     pub(crate) async fn log_end(&self, of: ReplicaId) -> Bytes {
         match (self.get(of), self.doubtful.get(of)) {
             (Some(replica), _) => replica.log_end().await,
@@ -125,7 +125,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// What the state of a replica comes to at an entry that asked for it.
+    /// Reports a replica's digest at a check entry.
     pub(crate) async fn digest(&self, of: ReplicaId, index: LogIndex) -> Bytes {
         let Some(replica) = self.get(of) else {
             return not_here(of);
@@ -141,7 +141,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// Whether the shelf of a replica may get what is of a level.
+    /// Lets a replica's shelf receive data of a level, or refuses.
     pub(crate) async fn admit(&self, of: ReplicaId, mark: &LevelMark) -> Bytes {
         let Some(replica) = self.get(of) else {
             return not_here(of);
@@ -150,7 +150,7 @@ impl<C: GroupTypes> Replicas<C> {
         refusal.unwrap_or_else(|| rpc::write_reply(&ReplyRow::Done, &[]))
     }
 
-    /// A step of a snapshot that another replica sends.
+    /// Handles one step of an incoming snapshot.
     pub(crate) async fn take_snapshot_step(&self, to: ReplicaId, row: RequestRow, rest: Bytes) -> Bytes {
         let Some(replica) = self.get(to) else {
             return not_here(to);
@@ -172,7 +172,7 @@ impl<C: GroupTypes> Replicas<C> {
         {
             return refusal;
         }
-        // The others there need what is left of it. It goes on when there is room again.
+        // The shelf's other replicas need the remaining space. The transfer resumes once there is space again.
         if self.peers.health().room(replica.place()) >= Room::NoGrowth {
             return refused("its shelf has no room for a copy");
         }

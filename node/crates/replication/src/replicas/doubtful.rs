@@ -1,10 +1,10 @@
-//! Replicas whose shelf has lost something that it had acknowledged, or cannot show that it has not. They may be the best that is
-//! left of a group, so nothing of them is thrown away before the group has a majority without them.
+//! Doubtful replicas: their shelf has lost acknowledged data, or cannot prove that it has not. They may be a group's best
+//! remaining copy, so their data is kept until the group has a majority without them.
 //!
 //! Invariants
-//! - A doubtful replica does not run: it votes for nobody, takes no entries, and answers no reader. It says how far its log
-//!   reaches, for an administrator to have its group go on from it (`members/recovery.rs`).
-//! - It counts for no majority.
+//! - A doubtful replica does not run: it does not vote, accept entries or serve reads. It reports the end of its log, so that an
+//!   administrator can recover the group from it (`members/recovery.rs`).
+//! - It never counts towards a majority.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -20,13 +20,13 @@ use crate::record::{LogIdRow, VoteRow};
 use crate::rpc::{self, ReplyRow};
 use crate::types::{LeaderId, Vote};
 
-/// Whom a replica has voted for that never voted.
+/// The placeholder vote of a replica that has never voted.
 const NO_LEADER: LeaderId = LeaderId {
     term: 0,
     node_id: ReplicaId(0),
 };
 
-/// Those of this node.
+/// The doubtful replicas of this node.
 #[derive(Default)]
 pub(crate) struct DoubtfulReplicas(RwLock<BTreeMap<ReplicaId, Starting>>);
 
@@ -52,7 +52,7 @@ impl DoubtfulReplicas {
 }
 
 impl Starting {
-    /// The state of a replica that does not run, or is as it was a moment ago. Blocks on the disk.
+    /// Opens the state of a replica. If the replica is running, the state may be slightly stale. Blocks on the disk.
     pub(crate) fn machine(&self) -> Result<Machine, ShelfError> {
         Machine::open(self.store.clone(), self.app.clone(), Arc::default())
     }

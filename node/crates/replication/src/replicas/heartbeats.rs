@@ -1,6 +1,6 @@
-//! The timers of the replicas here: those that lead send heartbeats, all at one instant. openraft's own timers, which look at a
-//! group ten times a second, run only for replicas that miss a leader (`Replica::beat`). For groups that rest, one roll call
-//! to each node takes the place of their heartbeats (`replica/rest.rs`).
+//! Drives the timers of local replicas. All leaders send heartbeats at the same instant. openraft's own timers, which tick ten
+//! times a second per group, run only for replicas that miss a leader (`Replica::beat`). For quiescent groups, one roll call per
+//! node replaces the heartbeats (`replica/rest.rs`).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -19,16 +19,16 @@ use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId};
 
-/// A follower in a group that rests, with its leader here and their last entry.
+/// A follower in a quiescent group, with its local leader and their last entry.
 type Called<'r, C> = (ReplicaId, &'r Replica<C>, LogId);
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Sees to the timers of all replicas from now on. Ends with this value.
+    /// Starts the timer task for all replicas. It exits when this value is dropped.
     pub(crate) fn keep_beating(self: &Arc<Self>) {
         drop(C::spawn(keep_beating(Arc::downgrade(self))));
     }
 
-    /// One beat of all replicas.
+    /// One heartbeat tick for all replicas.
     async fn beat(self: Arc<Self>) {
         let replicas = self.all();
         let mut heartbeats = Vec::new();
@@ -54,7 +54,7 @@ impl<C: GroupTypes> Replicas<C> {
         join(join_all(heartbeats), join_all(calls)).await;
     }
 
-    /// Wakes each group whose follower is not present.
+    /// Sends a roll call to `node`, and wakes each group whose follower is not present.
     async fn call_roll(&self, node: NodeId, roll: &[Called<'_, C>]) {
         let of = roll.iter().map(|(id, _, last)| (*id, last.into())).collect();
         let frame = rpc::write_request(&RequestRow::RollCall { of }, &[]);
@@ -75,7 +75,7 @@ impl<C: GroupTypes> Replicas<C> {
         join_all(heartbeats).await;
     }
 
-    /// Says which of these replicas follow the leader of that entry and have applied it. Never waits.
+    /// Reports which of these replicas follow the leader of the given entry and have applied it. Never waits.
     pub(crate) fn answer_roll_call(&self, of: Vec<(ReplicaId, LogIdRow)>) -> Bytes {
         let is_present = |(id, last)| {
             let last = LogId::from(last);
@@ -90,7 +90,7 @@ async fn keep_beating<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
     let every = Duration::from_millis(HEARTBEAT_MS);
     loop {
         let Some(replicas) = replicas.upgrade() else { return };
-        // One that hangs takes thousands of heartbeats, and then holds up no other.
+        // A stuck replica queues thousands of heartbeats and then blocks. The timeout keeps it from delaying the others.
         let _ = join(C::timeout(every, replicas.beat()), C::sleep(every)).await;
     }
 }

@@ -1,4 +1,4 @@
-//! Where backups hold the logs of groups (DESIGN D31). It is in memory only.
+//! Log retention holds for backups (DESIGN D31). They exist only in memory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use mail_model::{GroupId, LogIndex};
 use placement::Room;
 
-/// See the module.
+/// The log positions that backups still need, per group.
 #[derive(Default)]
 pub(crate) struct Holds(Mutex<Inner>);
 
@@ -15,14 +15,14 @@ struct Inner {
     /// Whether the node has yet to learn how far the groups are archived.
     holds_all: bool,
     archived: BTreeMap<GroupId, LogIndex>,
-    /// The groups whose archive does not keep up.
+    /// The groups whose archive is lagging.
     late: BTreeSet<GroupId>,
     /// The states that are being copied from this node.
     pinned: Vec<(GroupId, Weak<LogIndex>)>,
 }
 
 impl Holds {
-    /// Takes note of how far each group is archived. A group that is not named is not held.
+    /// Records how far each group is archived. Unlisted groups are not held.
     pub(crate) fn set_archived(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
         let mut inner = self.lock();
         (inner.archived, inner.late, inner.holds_all) = (archived, late, false);
@@ -41,8 +41,8 @@ impl Holds {
         pin
     }
 
-    /// The last entry of a group that no backup needs, if one needs any that a shelf with this room keeps. One that fills up
-    /// waits only for a backup that moves on, and one that takes no mail waits for none.
+    /// The last entry of a group that backups allow to be purged, or `None` if no hold applies. A shelf that is filling up
+    /// honours only backups that make progress, and one that accepts no mail honours none.
     pub(super) fn of(&self, group: GroupId, room: Room) -> Option<LogIndex> {
         let (inner, is_patient) = (self.lock(), room < Room::NoLeaders);
         let pins = inner.pinned.iter().filter(|(of, _)| *of == group);

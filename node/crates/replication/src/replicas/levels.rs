@@ -1,10 +1,9 @@
-//! Which levels this program knows, and that nothing of a later one gets to its shelves. `docs/developer/levels.md` has the life
-//! of a level.
+//! Keeps data of unsupported levels off this node's shelves. `docs/developer/levels.md` describes the life cycle of a level.
 //!
 //! Invariants
-//! - A node takes nothing of a level that its program does not know: no entry, no snapshot, no replica.
-//! - A shelf says, durably, which level it may hold before the first byte of that level gets there ([`KnownLevels::admit`]).
-//! - What is refused for its level stays as it is: nothing is given up, put aside or called damaged.
+//! - A node accepts no entry, snapshot or replica of a level that its version does not support.
+//! - A shelf durably records which level it may hold before the first byte of that level reaches it ([`KnownLevels::admit`]).
+//! - Data rejected for its level is left unchanged. It is not retired, set aside or treated as damaged.
 
 use bytes::Bytes;
 use mail_model::{Level, LevelMark};
@@ -14,26 +13,26 @@ use crate::raft::level::level_of;
 use crate::rpc;
 use crate::watched::Watched;
 
-/// Why a node does not take what is of a level.
+/// Why a node rejects data of a level.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotAdmitted {
-    /// Its program does not know the level.
+    /// Its version does not support the level.
     #[error("this program does not know {0}")]
     Newer(LevelMark),
-    /// The shelf cannot note the level.
+    /// The shelf failed to record the level.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
 }
 
-/// See the module.
+/// The highest level that this version supports, and any higher one that the node has encountered.
 pub(crate) struct KnownLevels {
     last: Level,
-    /// The highest level above that which this node was to take something of.
+    /// The highest unsupported level encountered.
     met: Watched<Option<LevelMark>>,
 }
 
 impl KnownLevels {
-    /// `last` is the highest level that this program knows.
+    /// `last` is the highest level that this version supports.
     pub(crate) fn new(last: Level) -> Self {
         Self {
             last,
@@ -41,12 +40,12 @@ impl KnownLevels {
         }
     }
 
-    /// Says that a request had no effect, since it needs another program than this one.
+    /// The reply for a request that had no effect because it needs a later version.
     pub(crate) fn newer(&self) -> Bytes {
         rpc::newer(self.last)
     }
 
-    /// Lets a shelf of this node get what is of a level: it says from then on that it may hold that.
+    /// Lets a local shelf receive data of a level, by recording that level on it.
     pub(crate) async fn admit(&self, shelf: &Shelf, mark: &LevelMark) -> Result<(), NotAdmitted> {
         if self.meets_unknown(mark) {
             return Err(NotAdmitted::Newer(mark.clone()));
@@ -58,7 +57,7 @@ impl KnownLevels {
         Ok(())
     }
 
-    /// What [`KnownLevels::admit`] says, as an answer; `None` when it lets the shelf have it.
+    /// Calls [`KnownLevels::admit`] and encodes a failure as a reply. Returns `None` on success.
     pub(crate) async fn refuse(&self, shelf: &Shelf, mark: &LevelMark) -> Option<Bytes> {
         match self.admit(shelf, mark).await {
             Ok(()) => None,
@@ -67,11 +66,11 @@ impl KnownLevels {
         }
     }
 
-    /// Refuses a replica whose state is of a level that this program does not know. Its shelf says that level, too, unless
-    /// somebody has removed the file: then it says so again.
+    /// Rejects a replica whose state has an unsupported level. A supported level is recorded on the shelf again, in case the
+    /// shelf's level file was removed.
     ///
     /// # Errors
-    /// Of class [`ErrorClass::Newer`] for such a replica; else what the shelf reports.
+    /// [`ErrorClass::Newer`] for such a replica, or a shelf error.
     pub(crate) async fn check_replica(&self, store: &ReplicaStore) -> Result<(), ShelfError> {
         let (of_call, last) = (store.clone(), self.last);
         let read = move || {
@@ -90,7 +89,7 @@ impl KnownLevels {
         Err(ShelfError::new(label, ErrorClass::Newer, "start replica", detail))
     }
 
-    /// Takes note of a level that needs another program than this one. Returns whether it does.
+    /// Returns whether a level needs a later version, and records it if so.
     pub(crate) fn meets_unknown(&self, mark: &LevelMark) -> bool {
         if mark.level <= self.last {
             return false;
@@ -106,7 +105,7 @@ impl KnownLevels {
         true
     }
 
-    /// Waits until this node meets a level that its program does not know. Cancel safe.
+    /// Waits until this node encounters an unsupported level. Cancel safe.
     pub(crate) async fn met_unknown(&self) -> LevelMark {
         loop {
             self.met.wait_for(Option::is_some).await;

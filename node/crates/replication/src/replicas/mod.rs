@@ -1,19 +1,18 @@
-//! The replicas of this node: those that run, those that are doubtful, those that never run again; and where all others of their
-//! groups are.
+//! This node's running, doubtful and retired replicas, and the locations of the other replicas of their groups.
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | [`Running`]: what runs here | starting and ending replicas, failing shelves | every request |
-//! | [`Plans`]: where replicas ought to be | the layer above | whoever looks for a group without a replica here |
+//! | [`Running`]: the running local replicas | starting and ending replicas, failing shelves | every request |
+//! | [`Plans`]: the planned locations of replicas | the layer above | requests for groups without a local replica |
 //! | [`RetiredReplicas`]: those that never run again | the layer above, other nodes, shelves that are read | every vote and entry that arrives |
-//! | [`KnownLevels`]: what this program knows, and what it has met | entries, snapshots and replicas of a later level | who waits for a reason to end this program |
+//! | [`KnownLevels`]: supported and encountered levels | entries, snapshots and replicas of a later level | the task that stops an outdated node |
 //! | [`DoubtfulReplicas`], and those that could not be started | starting and ending replicas | recovery; the next attempt |
 //!
 //! Invariants
 //! - A frame for a replica that does not run here is refused; it never reaches another one.
 //! - Votes and entries of a retired replica are refused.
 //!
-//! Must not know: what commands mean, who asks for them.
+//! Must not know: the meaning of commands, and who sends them.
 
 mod answers;
 mod doubtful;
@@ -56,38 +55,39 @@ pub use self::replica::ReplicaStatus;
 pub(crate) use self::replica::{Proposed, Replica, Roster, members_of};
 pub use self::start::{StartError, Starting};
 
-/// What the replicas here, and those who follow them, get from other nodes. The layer above knows whom to ask for it.
+/// Gives local replicas and their subscribers access to other nodes. The layer above implements it and routes the requests.
 pub(crate) trait Elsewhere: Send + Sync + 'static {
-    /// The whole record of a blob from another replica of its group. [`ReadError::Unavailable`] unless all have answered.
+    /// Fetches an intact blob record from another replica of its group. A failure is [`ReadError::Unavailable`] unless all
+    /// replicas answered.
     fn fetch_blob(&self, group: GroupId, index: LogIndex) -> BoxFuture<'_, Result<Bytes, ReadError>>;
 
-    /// Tells a subscriber of the events of a topic that other nodes have, until a replica here is in order again.
+    /// Forwards a topic's events from other nodes to a subscriber, until a local replica is healthy again.
     fn follow(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>);
 }
 
-/// See the module.
+/// The registry of this node's replicas.
 pub(crate) struct Replicas<C: GroupTypes> {
     peers: Arc<Peers<C>>,
     elsewhere: OnceLock<Weak<dyn Elsewhere>>,
     running: RwLock<Running<Replica<C>>>,
-    /// Where replicas ought to be.
+    /// The planned locations of replicas.
     pub(crate) plans: Plans,
-    /// Those that nobody listens to any more (DESIGN D2).
+    /// Retired replicas, whose messages are ignored (DESIGN D2).
     pub(crate) retired: RetiredReplicas,
-    /// What this program knows.
+    /// The levels that this version supports.
     pub(crate) levels: KnownLevels,
-    /// Those that may have forgotten what they promised, and do not run.
+    /// Replicas that may have lost acknowledged data. They do not run.
     pub(crate) doubtful: DoubtfulReplicas,
-    /// Where backups hold their logs.
+    /// Log retention holds for backups.
     pub(crate) holds: Arc<Holds>,
-    /// Those that could not be started, and are tried again.
+    /// Replicas that failed to start and will be retried.
     left_out: Mutex<BTreeMap<ReplicaId, Starting>>,
     seen: Arc<SeenTable>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Runs none yet. `shelves` are those of this node, none of which has been read; `knows` is the highest level that this
-    /// program knows.
+    /// Creates an empty registry. `shelves` are this node's shelves, all still unread. `knows` is the highest level that this
+    /// version supports.
     pub(crate) fn new(peers: Arc<Peers<C>>, plans: Plans, shelves: BTreeSet<ShelfId>, knows: Level) -> Self {
         Self {
             peers,
@@ -103,7 +103,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// Says who gets things from other nodes. Only the first call counts.
+    /// Sets the component that fetches from other nodes. Only the first call has an effect.
     pub(crate) fn ask_elsewhere_by(&self, elsewhere: Weak<dyn Elsewhere>) {
         let _ = self.elsewhere.set(elsewhere);
     }
@@ -117,37 +117,37 @@ impl<C: GroupTypes> Replicas<C> {
         self.running.read().unwrap_or_else(PoisonError::into_inner).get(id)
     }
 
-    /// All that run here.
+    /// All running local replicas.
     pub(crate) fn all(&self) -> Vec<Arc<Replica<C>>> {
         self.running.read().unwrap_or_else(PoisonError::into_inner).all()
     }
 
-    /// Those of a group that run here.
+    /// A group's running local replicas.
     pub(crate) fn of_group(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
         let running = self.running.read().unwrap_or_else(PoisonError::into_inner);
         running.of_group(group)
     }
 
-    /// The same, the one first that has applied most: one that its group has let go gets no more of it.
+    /// Like `of_group`, sorted by applied index, highest first. A replica that its group has removed receives no more entries.
     pub(crate) fn furthest_first(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
         let mut replicas = self.of_group(group);
         replicas.sort_by_key(|replica| Reverse(replica.applied()));
         replicas
     }
 
-    /// The replica here that leads a group.
+    /// The local replica that leads a group.
     pub(crate) fn leader_of(&self, group: GroupId) -> Option<Arc<Replica<C>>> {
         self.of_group(group).into_iter().find(|replica| replica.leads())
     }
 
-    /// Where the leader of a group is, as the replicas here know it.
+    /// The location of a group's leader, according to the local replicas.
     pub(crate) fn known_leader(&self, group: GroupId) -> Option<ReplicaPlace> {
         let here = self.of_group(group);
         let leader = here.iter().find_map(|replica| replica.leader());
         leader.map(|(_, place)| place)
     }
 
-    /// Where the replicas of a group are: as a replica here knows, else as planned.
+    /// The locations of a group's replicas, from a local replica or else from the plan.
     pub(crate) fn members(&self, group: GroupId) -> Vec<(ReplicaId, ReplicaPlace)> {
         let here = self.furthest_first(group).into_iter();
         let mut known = here.map(|replica| replica.members());
@@ -156,14 +156,14 @@ impl<C: GroupTypes> Replicas<C> {
         members.into_iter().map(|(id, place, _)| (id, place)).collect()
     }
 
-    /// The level of a group: as a replica here has it, or as its plan says. It may have risen meanwhile.
+    /// A group's level, from a local replica or from its plan. It may be stale.
     pub(crate) fn level(&self, group: GroupId) -> Level {
         let here = self.of_group(group).into_iter();
         let here = here.map(|replica| replica.machine().level()).max();
         here.unwrap_or_default().max(self.plans.level(group))
     }
 
-    /// What the replicas of a group that run here have voted for last.
+    /// The last votes of a group's running local replicas.
     pub(crate) fn last_votes(&self, group: GroupId) -> Vec<(ReplicaId, Vote)> {
         let here = self.of_group(group);
         here.iter()
@@ -171,7 +171,7 @@ impl<C: GroupTypes> Replicas<C> {
             .collect()
     }
 
-    /// Tells the replicas of a group what its leader has said to be committed.
+    /// Passes the leader's commit index to a group's local replicas.
     pub(crate) fn hear_committed(&self, group: GroupId, committed: Option<LogIdRow>) {
         let Some(committed) = committed.map(LogId::from) else {
             return;
@@ -182,7 +182,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// Has `subscriber` get the events of a replica that runs here. Gives it back when none is in order.
+    /// Subscribes to the events of a running local replica. Returns the subscriber as an error if none is healthy.
     pub(crate) fn follow(
         &self,
         group: GroupId,
@@ -212,7 +212,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// A replica of this node, running or doubtful, to be read or to be started anew.
+    /// A handle for reading or restarting a running or doubtful local replica.
     pub(crate) fn copy(&self, replica: ReplicaId) -> Option<Starting> {
         let running = self.get(replica).map(|running| Starting {
             store: running.machine().store().clone(),
@@ -222,18 +222,18 @@ impl<C: GroupTypes> Replicas<C> {
         running.or_else(|| self.doubtful.get(replica))
     }
 
-    /// From now on a replica answers nobody.
+    /// Unregisters a replica, so that it receives no more requests.
     fn take_out(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
         self.running.write().unwrap_or_else(PoisonError::into_inner).remove(id)
     }
 
-    /// Ends a replica that was taken out. Who waits for its events gets those of others.
+    /// Stops an unregistered replica. Its subscribers switch to other replicas.
     async fn end_taken(&self, replica: &Replica<C>) {
         self.follow_elsewhere(replica.group(), replica.feeds().close());
         replica.stop().await;
     }
 
-    /// Ends a replica, running or not, that is no longer to run. Who waits for its events gets those of others.
+    /// Removes a replica, whether or not it is running. Its subscribers switch to other replicas.
     pub(crate) async fn end(&self, id: ReplicaId) {
         self.doubtful.remove(id);
         self.left_out().remove(&id);
@@ -242,7 +242,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// Has every group that is led from here led from elsewhere, then stops all replicas.
+    /// Transfers leadership of all locally led groups, then stops all replicas.
     pub(crate) async fn stop(&self) {
         for replica in self.all() {
             replica.hand_over(self.peers.unfit_to_lead()).await;
@@ -252,7 +252,7 @@ impl<C: GroupTypes> Replicas<C> {
                 C::sleep(Duration::from_millis(LIVENESS_MS)).await;
             }
         };
-        // Alone in its group, or without a majority, a leader has nobody to hand over to.
+        // A leader that is alone in its group, or has no majority, cannot transfer leadership.
         let _ = C::timeout(Duration::from_millis(HAND_OVER_MS), led_elsewhere).await;
         let all = std::mem::take(&mut *self.running.write().unwrap_or_else(PoisonError::into_inner));
         for replica in all.all() {
@@ -260,7 +260,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// A shelf has failed: its replicas answer nobody any more.
+    /// Stops a replica whose shelf has failed.
     async fn lose(&self, id: ReplicaId, error: &ShelfError) {
         let Some(replica) = self.take_out(id) else { return };
         tracing::error!(group = %replica.group(), replica = %id, %error, "replica stopped: its shelf has failed");
@@ -268,7 +268,7 @@ impl<C: GroupTypes> Replicas<C> {
         self.end_taken(&replica).await;
     }
 
-    /// A shelf of this node cannot be used, or not now. Who waits for events of replicas on it gets those of others.
+    /// Marks a local shelf as unavailable, perhaps temporarily. Subscribers of its replicas switch to other replicas.
     pub(crate) fn shelf_is_away(&self, shelf: ShelfId) {
         self.retired.was_read(shelf);
         self.peers.set_own_shelf(shelf, true);
@@ -277,14 +277,14 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// A shelf of this node that had failed is in order again, and its replicas run.
+    /// Marks a failed local shelf as healthy again, with its replicas running.
     pub(crate) fn shelf_is_back(&self, shelf: ShelfId) {
         self.retired.was_read(shelf);
         self.peers.set_own_shelf(shelf, false);
     }
 }
 
-/// Where a replica's missing or damaged blobs come from: the other replicas of its group.
+/// Fetches a replica's missing or damaged blobs from the other replicas of its group.
 struct PeerBlobs<C: GroupTypes> {
     replicas: Weak<Replicas<C>>,
     group: GroupId,

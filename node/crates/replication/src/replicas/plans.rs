@@ -1,4 +1,5 @@
-//! Where replicas ought to be: as founded, then as the layer above says. A group's own membership counts wherever that is known.
+//! The planned locations of replicas: from the bootstrap at first, later from the layer above. A group's own membership takes
+//! precedence wherever it is known.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};
@@ -9,7 +10,7 @@ use placement::GroupPlan;
 use super::Roster;
 use crate::types::ReplicaPlace;
 
-/// See the module.
+/// The plan of each group.
 pub(crate) struct Plans(RwLock<BTreeMap<GroupId, GroupPlan>>);
 
 fn by_group(groups: Vec<GroupPlan>) -> BTreeMap<GroupId, GroupPlan> {
@@ -25,12 +26,12 @@ impl Plans {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Forgets what was planned before.
+    /// Replaces all plans.
     pub(crate) fn replace(&self, groups: Vec<GroupPlan>) {
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = by_group(groups);
     }
 
-    /// By group.
+    /// All plans, ordered by group.
     pub(crate) fn all(&self) -> Vec<GroupPlan> {
         self.read().values().cloned().collect()
     }

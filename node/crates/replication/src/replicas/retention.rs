@@ -1,14 +1,15 @@
-//! How long replicas keep their logs: by bytes, and for followers that were away twice as long (DESIGN D7).
+//! Log retention. Replicas retain their logs by size, and twice as much for lagging followers (DESIGN D7).
 //!
-//! Bodies that nobody refers to go with the entries that gave them up. Where little is written that would take for ever, and a
-//! disk that is full would stay so: then the log goes for them alone.
+//! Unreferenced bodies are removed with the entries that freed them. With few writes that would take forever, and a full disk
+//! would stay full. In that case the log is purged just to remove them.
 //!
 //! Invariants
-//! - Nothing is purged that is not applied, and no leader purges what a follower that is not far behind still needs, unless its
-//!   shelf takes no more mail.
-//! - No replica purges what a backup still needs, unless its log has outgrown a bound or its shelf fills up (`holds.rs`). So a backup that
-//!   cannot be written never stops mail.
-//! - A replica that sends a snapshot purges nothing. It reads the bodies without a view, and the receiver goes on by the log.
+//! - Only applied entries are purged. A leader keeps what a follower needs, unless the follower is far behind or the leader's
+//!   shelf accepts no more mail.
+//! - A replica keeps what a backup needs, unless its log exceeds a limit or its shelf is filling up (`holds.rs`). A failing
+//!   backup therefore never stops mail.
+//! - A replica that is sending a snapshot purges nothing. It reads the bodies without a view, and the receiver continues from the
+//!   log.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -21,8 +22,8 @@ use super::{ReplicaStatus, Replicas};
 use crate::limits::{FREE_BODIES_MS, LOG_CHECK_MS, LOG_HELD_FACTOR};
 use crate::types::GroupTypes;
 
-/// Up to which entry a replica may purge its log, that has grown by `grown` bytes since it was purged last and should
-/// keep about `keep`.
+/// The last entry that a replica may purge, if its log has grown by `grown` bytes since the last purge and should retain about
+/// `keep`.
 fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
     if grown < keep || status.applied_index == 0 {
         return None;
@@ -34,14 +35,14 @@ fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
     Some(slowest.unwrap_or(u64::MAX).min(status.applied_index)).filter(|upto| *upto > 0)
 }
 
-/// The last entry that a replica may purge for all that backups care. They need the log after `hold`.
+/// The last entry that backups allow a replica to purge. They need the log after `hold`.
 fn held_after(hold: Option<LogIndex>, grown: u64, keep: u64) -> u64 {
     let counts = grown < keep.saturating_mul(LOG_HELD_FACTOR);
     hold.filter(|_| counts).map_or(u64::MAX, |hold| hold.0)
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Starts looking after the logs of the replicas here, each of which keeps about `keep_bytes`; ends with this value.
+    /// Starts trimming the local replicas' logs to about `keep_bytes` each. The task exits when this value is dropped.
     pub(crate) fn tend_logs(self: &Arc<Self>, keep_bytes: u64) {
         drop(C::spawn(tend(Arc::downgrade(self), keep_bytes)));
     }
@@ -66,7 +67,7 @@ async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
                 Some(upto) => replica.purge(upto.min(held_after)).await,
                 None => replica.forget_founding().await,
             }
-            // Whoever is away needs the log, or a snapshot, which costs more: but not more than mail that nobody takes.
+            // An unavailable member needs the log, or else a costlier snapshot. Rejecting mail is worse than either.
             let (grown, is_urgent) = match room {
                 Room::Enough => (1, false),
                 Room::NoReplicas | Room::NoLeaders => (1, are_all_there),
@@ -75,7 +76,7 @@ async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
             if let Some(upto) = purge_upto(&status, grown, 1) {
                 let pause_ms = if is_urgent { LOG_CHECK_MS } else { FREE_BODIES_MS };
                 let freeing = replica.free_bodies(LogIndex(upto.min(held_after)), pause_ms, room > Room::Enough);
-                // One disk that hangs must not keep the others waiting for long.
+                // One hung disk must not delay the others for long.
                 drop(C::timeout(Duration::from_millis(LOG_CHECK_MS), freeing).await);
             }
         }

@@ -1,11 +1,11 @@
-//! Replicas that never run again, although their disks may come back and know nothing of it (DESIGN D2): what a node has read of
-//! them, tells others and hears. `docs/developer/replication.md` has the table of cases.
+//! Retired replicas never run again, although their disks may return unaware of that (DESIGN D2). A node reads the set from its
+//! shelves and exchanges it with other nodes. `docs/developer/replication.md` has the table of cases.
 //!
 //! Invariants
-//! - Who was retired stays so. Of two copies of the directory that contradict each other, only the one counts that went on from
-//!   one replica later: the other one was left behind.
-//! - A node that has just started tells nobody who was retired before it has read what its shelves say, or has tried.
-//! - That a replica of this node was retired is on its disk before anything else follows from it.
+//! - Retirement is permanent. If two copies of the directory conflict, the one recovered more recently wins and the other is
+//!   obsolete.
+//! - A starting node reports retired replicas only after it has read its shelves, or tried to.
+//! - The retirement of a local replica is written to its disk before anything else depends on it.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -22,10 +22,10 @@ use crate::limits::{READ_GIVEN_UP_MS, READ_SHELVES_MS};
 use crate::types::GroupTypes;
 use crate::watched::Watched;
 
-/// What this node knows of them.
+/// The retired replicas known to this node.
 pub(crate) struct RetiredReplicas {
     known: RwLock<GivenUp>,
-    /// Shelves of this node that may say more.
+    /// Local shelves that are still unread and may list more.
     unread: Watched<BTreeSet<ShelfId>>,
 }
 
@@ -45,7 +45,7 @@ impl RetiredReplicas {
         self.read().has(replica)
     }
 
-    /// Takes note of what a copy of the directory says.
+    /// Merges the retired replicas from one copy of the directory.
     pub(crate) fn learn(&self, said: GivenUp) {
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
         match said.recovered_ms.cmp(&known.recovered_ms) {
@@ -62,17 +62,17 @@ impl RetiredReplicas {
         }
     }
 
-    /// Whether a directory that last went on from one replica at this time is the newest that is known here.
+    /// Whether a directory last recovered at this time is the newest one known here.
     pub(crate) fn is_newest_directory(&self, recovered_ms: u64) -> bool {
         recovered_ms >= self.read().recovered_ms
     }
 
-    /// Nothing more is to be expected of a shelf of this node.
+    /// Marks a local shelf as read, or as unreadable.
     pub(super) fn was_read(&self, shelf: ShelfId) {
         self.unread.modify(|unread| unread.remove(&shelf));
     }
 
-    /// Those among `replicas`.
+    /// The retired replicas among `replicas`.
     fn of(&self, replicas: &[ReplicaId]) -> GivenUp {
         let known = self.read();
         let replicas = replicas.iter().filter(|replica| known.has(**replica));
@@ -85,8 +85,8 @@ impl RetiredReplicas {
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Asks the other nodes whether replicas that run here were retired while this node could not hear of it, and ends those for
-    /// good. Takes as long as a node takes that is silent and not yet known to be dead.
+    /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those permanently.
+    /// Waits for any silent node that is not yet known to be dead.
     pub(crate) async fn end_retired(&self) {
         let running = self.all();
         if running.is_empty() {
@@ -97,7 +97,7 @@ impl<C: GroupTypes> Replicas<C> {
         nodes.extend(self.peers.others());
         nodes.retain(|node| !self.peers.health().dead.contains(node));
         self.ask_what_was_seen(nodes, ids, true).await;
-        // All at once: a disk that hangs must not keep those on other shelves running.
+        // Stop them concurrently, so that a hung disk cannot keep replicas on other shelves running.
         let retired = running.iter().filter(|replica| self.retired.has(replica.id()));
         join_all(retired.map(|replica| self.end_for_good(replica))).await;
     }
@@ -108,28 +108,28 @@ impl<C: GroupTypes> Replicas<C> {
         self.end(id).await;
         let of_call = shelf.clone();
         match shelf.run_io(move || of_call.retire_replica(id)).await {
-            Ok(()) => tracing::warn!(replica = %id, %group, "replica ended: its group has given it up"),
-            // Its next start asks again.
-            Err(error) => tracing::error!(replica = %id, %group, %error, "replica ended, and is not retired yet"),
+            Ok(()) => tracing::warn!(replica = %id, %group, "replica stopped: its group has retired it"),
+            // The replica asks again at its next start.
+            Err(error) => tracing::error!(replica = %id, %group, %error, "failed to mark a stopped replica as retired"),
         }
     }
 
-    /// Reads what replicas of this node that do not run yet say of others.
+    /// Reads the retired replicas listed by local replicas that are not running yet.
     pub(super) async fn read_retired(&self, replicas: &[Starting]) {
         for one in replicas {
             let (store, app) = (one.store.clone(), one.app.clone());
             let read = one.store.shelf().run_io(move || app.given_up(&store.state_view()?));
-            // One that cannot be read is told so when it is started.
+            // A read error is reported later, when the replica starts.
             if let Ok(said) = read.await {
                 self.retired.learn(said);
             }
         }
     }
 
-    /// The retired ones among `replicas`, for another node or this one: soon, and whole if possible.
+    /// The retired replicas among `replicas`, for any node's request. Waits briefly for unread shelves to complete the answer.
     pub(super) async fn retired_among(&self, replicas: &[ReplicaId]) -> GivenUp {
         let is_read = self.retired.unread.wait_for(BTreeSet::is_empty);
-        // A disk that hangs must not keep others from starting, nor does it for long.
+        // The timeout keeps a hung disk from blocking other nodes' start.
         let starts_for = Duration::from_millis(READ_SHELVES_MS).saturating_sub(self.peers.timeline().uptime());
         let _ = C::timeout(starts_for.min(Duration::from_millis(READ_GIVEN_UP_MS)), is_read).await;
         self.retired.of(replicas)
@@ -163,7 +163,7 @@ mod tests {
         table.learn(said(0, &[1]));
         table.learn(said(0, &[2]));
         assert!(table.has(ReplicaId(1)) && table.has(ReplicaId(2)));
-        // n3 went on alone, and so did n1 later, when an administrator did not know of n3.
+        // The directory was recovered from n3, and later from n1 by an administrator who did not know of n3.
         table.learn(said(7, &[1, 2]));
         table.learn(said(9, &[2, 3]));
         table.learn(said(7, &[1]));

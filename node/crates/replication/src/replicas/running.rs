@@ -1,11 +1,11 @@
-//! What runs on a node, by replica and by group: there may be hundreds, and every request looks for one of them.
+//! The running replicas of a node, indexed by id and by group. There may be hundreds, and every request looks one up.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use mail_model::{GroupId, ReplicaId};
 
-/// See the module. `R` is a replica.
+/// An index of running replicas. `R` is the replica type.
 pub(crate) struct Running<R> {
     replicas: BTreeMap<ReplicaId, (GroupId, Arc<R>)>,
     groups: BTreeSet<(GroupId, ReplicaId)>,
@@ -42,7 +42,7 @@ impl<R> Running<R> {
         self.replicas.values().map(|(_, replica)| replica.clone()).collect()
     }
 
-    /// Those of one group, in the order of their ids.
+    /// The replicas of one group, ordered by id.
     pub(crate) fn of_group(&self, group: GroupId) -> Vec<Arc<R>> {
         let ids = self.groups.range((group, ReplicaId(0))..=(group, ReplicaId(u64::MAX)));
         ids.filter_map(|(_, id)| self.get(*id)).collect()

@@ -1,11 +1,11 @@
-//! Starting the replicas of this node: first the others are asked what they saw from them, then those that still have it
-//! run (DESIGN D10).
+//! Starts this node's replicas. It first asks the other nodes what they saw from each, and then runs those that still have that
+//! data (DESIGN D10).
 //!
 //! Invariants
-//! - No replica runs before every other node was asked, or stayed silent for its time.
-//! - One that its group has given up never runs again, and that is on its disk before this is told (`retired.rs`).
-//! - Who has less than was seen from it is doubtful, and never runs again beside others of its group: that is on its disk before
-//!   this is told. A shelf has one write-ahead log, so all its replicas go with the one that was found out.
+//! - No replica runs until every other node has answered or timed out.
+//! - A retired replica never runs again. That is written to its disk before it is reported (`retired.rs`).
+//! - A replica that has less than others saw from it is doubtful, and never runs with the rest of its group again. That is
+//!   written to its disk before it is reported. A shelf has one write-ahead log, so all its replicas become doubtful together.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
@@ -34,19 +34,19 @@ pub enum StartError {
     /// The shelf reports an error.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
-    /// It has forgotten what it promised, and is doubtful.
+    /// It has lost acknowledged data and is doubtful.
     #[error("replica {replica} of group {group} is doubtful: others saw {seen} from it, and it has {held}")]
     Forgot {
         /// The replica.
         replica: ReplicaId,
         /// Its group.
         group: GroupId,
-        /// What others saw of its vote and log.
+        /// The vote and entry that others saw from it.
         seen: String,
-        /// What it has of them.
+        /// The vote and entry that it has.
         held: String,
     },
-    /// Another replica of its shelf has forgotten what it promised, so this one is doubtful too.
+    /// Another replica on its shelf has lost acknowledged data, so this one is doubtful too.
     #[error("replica {replica} of group {group} is doubtful: its shelf has lost acknowledged writes")]
     ShelfForgot {
         /// The replica.
@@ -54,7 +54,7 @@ pub enum StartError {
         /// Its group.
         group: GroupId,
     },
-    /// Its group has given it up, and goes on without it.
+    /// Its group has retired it and continues without it.
     #[error("replica {replica} of group {group} is retired: its group has given it up")]
     GivenUp {
         /// The replica.
@@ -62,37 +62,37 @@ pub enum StartError {
         /// Its group.
         group: GroupId,
     },
-    /// openraft does not accept what is there.
+    /// openraft rejects the stored data.
     #[error("replica {replica} of group {group} cannot run: {cause}")]
     Raft {
         /// The replica.
         replica: ReplicaId,
         /// Its group.
         group: GroupId,
-        /// What openraft says.
+        /// openraft's error.
         cause: String,
     },
 }
 
-/// A replica that is to run.
+/// A replica to be started.
 #[derive(Clone)]
 pub struct Starting {
-    /// On its shelf.
+    /// Its storage.
     pub store: ReplicaStore,
-    /// Where that is.
+    /// Its location.
     pub place: ReplicaPlace,
-    /// What its commands mean.
+    /// Its state machine.
     pub app: Arc<dyn StateMachine>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Runs replicas of shelves of this node until they are ended, or until their shelf fails. Asks the other nodes first what they
-    /// saw from them, all in one, and waits [`ASK_SEEN_MS`] for an answer at most. Outcomes come in the order of `starting`.
+    /// Runs local replicas until they are stopped or their shelf fails. First asks the other nodes, in one batch, what they saw
+    /// from these replicas, and waits at most [`ASK_SEEN_MS`]. The results are in the order of `starting`.
     pub(crate) async fn start(self: &Arc<Self>, starting: Vec<Starting>) -> Vec<Result<(), StartError>> {
         if starting.is_empty() {
             return Vec::new();
         }
-        // Of an earlier opening of their shelf, perhaps.
+        // Drop pending retries, which may refer to an earlier opening of the shelf.
         self.left_out()
             .retain(|id, _| starting.iter().all(|one| one.store.id() != *id));
         self.read_retired(&starting).await;
@@ -131,7 +131,7 @@ impl<C: GroupTypes> Replicas<C> {
         outcomes
     }
 
-    /// Those among `starting` that have less than others saw from them, with what was seen and what they have.
+    /// The replicas in `starting` that have less than others saw from them, with both positions.
     async fn find_forgetful(&self, starting: &[Starting]) -> BTreeMap<ReplicaId, (Seen, Held)> {
         let ids = starting.iter().map(|one| one.store.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
@@ -140,7 +140,7 @@ impl<C: GroupTypes> Replicas<C> {
         let seen = self.ask_what_was_seen(nodes, ids, false).await;
         let mut forgot = BTreeMap::new();
         for one in starting {
-            // One that cannot be read is told so when it is started.
+            // A read error is reported later, when the replica starts.
             if let (Some(seen), Ok(held)) = (seen.get(&one.store.id()), held(&one.store).await)
                 && held.is_less_than(seen)
             {
@@ -150,9 +150,9 @@ impl<C: GroupTypes> Replicas<C> {
         forgot
     }
 
-    /// Notes of every replica of a shelf, durably, that it is doubtful, and ends those that run.
+    /// Durably marks every replica of a shelf as doubtful, and stops the running ones.
     async fn doubt_shelf(&self, id: ShelfId, shelf: &Shelf) -> Result<(), ShelfError> {
-        // One that runs already may have forgotten something as well.
+        // A replica that is already running may have lost data too.
         for running in self.all().iter().filter(|running| running.place().shelf == id) {
             let copy = self.copy(running.id());
             self.end(running.id()).await;
@@ -167,7 +167,7 @@ impl<C: GroupTypes> Replicas<C> {
         shelf.run_io(doubt).await
     }
 
-    /// Runs a replica that has forgotten nothing, unless it is retired.
+    /// Runs a replica that has lost no data, unless it is retired.
     async fn start_one(self: &Arc<Self>, one: Starting) -> Result<(), StartError> {
         let (replica, group) = (one.store.id(), one.store.group());
         if self.retired.has(replica) {
@@ -177,15 +177,15 @@ impl<C: GroupTypes> Replicas<C> {
         }
         let again = one.clone();
         let outcome = self.run(one).await;
-        // A shelf that has failed is opened anew, with all that is on it then.
+        // A failed shelf is reopened with all its replicas, so it needs no retry here.
         if outcome.is_err() && again.store.shelf().failure().is_none() {
             self.left_out().insert(replica, again);
         }
         outcome
     }
 
-    /// Starts those replicas of a shelf anew that have stopped by themselves, such as over a body that could be read nowhere at
-    /// that moment, and those that could not be started the last time. The others of the shelf go on meanwhile.
+    /// Restarts a shelf's replicas that stopped by themselves, for example because a body was unreadable on all replicas, or that
+    /// failed to start last time. The shelf's other replicas keep running.
     pub(crate) async fn restart_stopped(self: &Arc<Self>, shelf: ShelfId) {
         let left_out: Vec<Starting> = {
             let mut all = self.left_out();
@@ -204,7 +204,7 @@ impl<C: GroupTypes> Replicas<C> {
             let (id, group) = (replica.id(), replica.group());
             let (store, app) = (replica.machine().store().clone(), replica.machine().app().clone());
             self.end(id).await;
-            // What the next one finds counts as durable.
+            // Sync first, because the next instance treats everything that it finds as durable.
             let started = match durably(&store, |done| store.append(Vec::new(), done)).await {
                 Ok(()) => {
                     let place = replica.place();
@@ -220,16 +220,16 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// Takes note of doubtful replicas of a shelf of this node, until they are ended.
+    /// Registers doubtful replicas of a local shelf, until they are removed.
     pub(crate) async fn keep_doubtful(&self, doubtful: Vec<Starting>) {
         self.read_retired(&doubtful).await;
         doubtful.into_iter().for_each(|one| self.doubtful.keep(one));
     }
 
-    /// Gives the groups whose first voter runs here their founding members. Does nothing for groups that have members already.
+    /// Sets the initial members of the groups whose first voter runs here. Skips groups that already have members.
     ///
     /// # Errors
-    /// What a group says that cannot take its members; the others go on.
+    /// The error of a group that rejected its members. The other groups are still bootstrapped.
     pub(crate) async fn found(&self) -> Result<(), String> {
         let mut outcome = Ok(());
         for plan in self.plans.all() {
@@ -242,10 +242,10 @@ impl<C: GroupTypes> Replicas<C> {
         outcome
     }
 
-    /// Runs a replica without asking anybody.
+    /// Runs a replica without asking other nodes.
     ///
     /// # Errors
-    /// When the shelf cannot be read, or what is on it makes no replica.
+    /// The shelf is unreadable, or its data is not a valid replica.
     pub(crate) async fn run(self: &Arc<Self>, one: Starting) -> Result<(), StartError> {
         self.levels.check_replica(&one.store).await?;
         let peers = Arc::downgrade(&self.peers);
@@ -275,8 +275,8 @@ impl<C: GroupTypes> Replicas<C> {
         Ok(())
     }
 
-    /// The most that any of `nodes` saw from each of `of`, as far as they answer in time; nothing of those that `are_running`. Takes
-    /// note of those that they say are retired.
+    /// Asks `nodes` what they saw from each replica in `of`, and returns the maximum of the timely answers. The result is empty
+    /// if the replicas `are_running`. Records the replicas that are reported as retired.
     pub(super) async fn ask_what_was_seen(
         &self,
         nodes: BTreeSet<NodeId>,
@@ -287,7 +287,7 @@ impl<C: GroupTypes> Replicas<C> {
         let within = Duration::from_millis(ASK_SEEN_MS);
         let asked = nodes.into_iter().map(|node| {
             let frame = frame.clone();
-            // The transport keeps to the time as well; here it is what boot relies on.
+            // The transport also enforces the timeout, but start-up relies on this one.
             async move { C::timeout(within, self.peers.call(node, Class::Vote, frame, within)).await }
         });
         let mut most: BTreeMap<ReplicaId, Seen> = BTreeMap::new();
@@ -323,7 +323,7 @@ impl<C: GroupTypes> Replicas<C> {
         let GivenUp {
             recovered_ms, replicas, ..
         } = self.retired_among(of).await;
-        // Each node asks for all that it runs each second.
+        // Every node asks about all its running replicas once a second.
         let rows = if are_running { Vec::new() } else { self.seen.of(of) };
         let rows = rows.into_iter().map(|(replica, seen)| seen.to_row(replica));
         let row = ReplyRow::Seen {
@@ -335,7 +335,7 @@ impl<C: GroupTypes> Replicas<C> {
     }
 }
 
-/// What a replica finds on its disk.
+/// Reads the vote and last entry on a replica's disk.
 async fn held(store: &ReplicaStore) -> Result<Held, ShelfError> {
     let of_call = store.clone();
     store.shelf().run_io(move || state_rows::held(&of_call)).await

@@ -1,4 +1,4 @@
-//! What is asked of a group, answered by the replica here that leads it, or that has applied enough.
+//! Handlers for requests to a group. The local leader answers, or a local replica that has applied enough.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ impl<C: GroupTypes> Requests<C> {
         rpc::write_reply(&ReplyRow::NotLeader { leader }, &[])
     }
 
-    /// Proposes a command, which the group takes from `level` on.
+    /// Proposes a command that needs a group level of at least `level`.
     pub(crate) async fn answer_proposal(&self, group: GroupId, command: LogCommand, level: Level) -> Bytes {
         let Some(replica) = self.replicas.leader_of(group) else {
             return self.not_leader(group, None);
@@ -40,7 +40,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// Whether a command would make a group grow that has no room for it (DESIGN D12). Sessions and cancellations never wait.
+    /// Whether a command would grow a group that lacks the space (DESIGN D12). Session commands and cancellations are exempt.
     fn lacks_space_for(&self, replica: &Replica<C>, command: &LogCommand) -> bool {
         if self.peers.health().short_of_room.is_empty() || !matches!(command.kind, CommandKind::App) {
             return false;
@@ -50,7 +50,7 @@ impl<C: GroupTypes> Requests<C> {
         !self.peers.health().has_space(members) && replica.machine().grows(&command.payload)
     }
 
-    /// Says up to where the group has acknowledged anything. `votes` are the last ones of the asking node's replicas.
+    /// Reports the group's acknowledged index. `votes` are the last votes of the requesting node's replicas.
     pub(crate) async fn answer_read_index(&self, group: GroupId, mut votes: Vec<(ReplicaId, Vote)>) -> Bytes {
         let Some(replica) = self.replicas.leader_of(group) else {
             return self.not_leader(group, None);

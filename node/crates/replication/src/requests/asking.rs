@@ -1,4 +1,4 @@
-//! Whom to ask of a group, and what came of one attempt.
+//! Routes a request to a group's likely leader, and classifies the result.
 
 use std::sync::PoisonError;
 use std::time::Duration;
@@ -14,16 +14,16 @@ use crate::types::{GroupTypes, ReplicaPlace};
 /// How one attempt at a leader ended.
 pub(super) enum Attempt {
     Answer(ReplyRow, Bytes),
-    /// Certainly nothing was done.
+    /// The request certainly had no effect.
     NotTaken(String),
-    /// The same, since the group has no room; it may have for other requests.
+    /// Like `NotTaken`, because the group lacks space. Other requests may still fit.
     NoSpace,
-    /// Something may have been done, or may be yet.
+    /// The request may have taken effect, or still may.
     Unknown(String),
 }
 
 impl<C: GroupTypes> Requests<C> {
-    /// Whom to ask first: who said so last, then who the replicas here follow, then each replica's node in turn.
+    /// The node to try: the last leader hint, else the leader known to local replicas, else each member in rotation.
     pub(super) fn likely_leader(&self, group: GroupId, attempt: usize) -> Option<ReplicaPlace> {
         let health = self.peers.health().clone();
         let hint = self
@@ -38,7 +38,7 @@ impl<C: GroupTypes> Requests<C> {
         if known.is_some() {
             return known;
         }
-        // Only the directory says where groups have moved, so any node is asked for the directory itself.
+        // Only the directory records where groups have moved, so try any node to find the directory itself.
         if group == GroupId::SYSTEM
             && attempt % 2 == 1
             && self.replicas.of_group(group).is_empty()
@@ -63,7 +63,7 @@ impl<C: GroupTypes> Requests<C> {
         };
     }
 
-    /// One attempt at whoever seems to lead the group.
+    /// Makes one attempt at the group's likely leader.
     pub(super) async fn attempt(
         &self,
         group: GroupId,
@@ -73,7 +73,7 @@ impl<C: GroupTypes> Requests<C> {
         within: Duration,
     ) -> Attempt {
         let Some(place) = self.likely_leader(group, number) else {
-            return Attempt::NotTaken("none of its replicas is in order".to_owned());
+            return Attempt::NotTaken("none of its replicas is healthy".to_owned());
         };
         match self.peers.call_place(place, class, frame, within).await {
             Ok(reply) => self.read_attempt(group, &reply),

@@ -1,7 +1,7 @@
-//! Pieces of bodies: from a replica of this node that has them whole, else from any other of their group. What was found damaged
-//! on the way is mended.
+//! Reads body pieces from an intact local replica, or else from any other replica of the group. Damaged copies found on the way
+//! are repaired.
 //!
-//! Invariant: a piece in a form that only later programs know is not damaged. Nothing takes its place.
+//! Invariant: a piece in a later version's format does not count as damaged and is never replaced.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,7 +20,7 @@ use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::Class;
 use crate::types::{GroupTypes, ReplicaPlace};
 
-/// What a place has of a blob.
+/// The state of a blob at one location.
 enum Copy {
     Whole(Bytes),
     Damaged,
@@ -28,8 +28,8 @@ enum Copy {
 }
 
 impl<C: GroupTypes> Requests<C> {
-    /// The checked record of a blob from whoever of its group has it whole. Asks round after round, since a node that is
-    /// thought dead may answer again, until every member has said that it has none, or a damaged one.
+    /// Fetches and verifies a blob record from any replica with an intact copy. Retries until every member has reported a missing
+    /// or damaged copy, because a node that seems dead may answer again.
     pub(crate) async fn fetch_blob(
         &self,
         group: GroupId,
@@ -40,7 +40,7 @@ impl<C: GroupTypes> Requests<C> {
         let mut pauses = Pauses::new(index.0);
         loop {
             let mut members = self.replicas.members(group);
-            // What is here was tried, and may be held up.
+            // Try local replicas last. They were already tried and may be stalled.
             members.sort_by_key(|(_, place)| place.node == self.peers.node());
             let (mut absent, mut damaged) = (0, 0);
             for (_, place) in &members {
@@ -66,7 +66,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// `None` when that place does not say.
+    /// Returns `None` if that location gives no usable answer.
     async fn ask_for_blob(
         &self,
         group: GroupId,
@@ -90,8 +90,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// The plain bytes of a blob, from here if any replica here has them whole, else from elsewhere. Copies here that were
-    /// found damaged on the way are mended.
+    /// Reads a blob's plain bytes from a local replica, or else from another node. Repairs local copies found to be damaged.
     pub(crate) async fn read_blob(&self, id: BlobId, deadline: Deadline<C>) -> Result<CheckedPiece, ReadError> {
         let mut damaged = Vec::new();
         let (record, piece) = match self.find_blob_here(id, &mut damaged).await {
@@ -111,7 +110,7 @@ impl<C: GroupTypes> Requests<C> {
         Ok(piece)
     }
 
-    /// The first whole record of a blob that a replica here has, and what is in it. Adds those whose copy is damaged.
+    /// The first intact local record of a blob, and its decoded piece. Adds replicas with a damaged copy to `damaged`.
     async fn find_blob_here(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<(Bytes, CheckedPiece)> {
         for replica in self.replicas.of_group(id.group) {
             let reading = replica.clone();
@@ -124,7 +123,7 @@ impl<C: GroupTypes> Requests<C> {
                 Ok(Some(record)) => match piece::decode(&record) {
                     Ok(piece) => return Some((record, piece)),
                     Err(error @ PieceError::Unknown { .. }) => {
-                        tracing::error!(blob = %id, replica = %replica.id(), %error, "blob is of a later program");
+                        tracing::error!(blob = %id, replica = %replica.id(), %error, "blob was written by a later version");
                     }
                     Err(error) => {
                         tracing::error!(blob = %id, replica = %replica.id(), %error, "blob is damaged here");
@@ -143,7 +142,7 @@ impl<C: GroupTypes> Requests<C> {
         None
     }
 
-    /// See [`crate::GroupClient::read_blobs`]. What is wrong with a blob is said, and made good, by whoever asks for it alone.
+    /// See [`crate::GroupClient::read_blobs`]. Damage is reported and repaired only when the caller reads the blob individually.
     pub(crate) async fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> Vec<Option<CheckedPiece>> {
         let nothing = vec![None; indexes.len()];
         let last = indexes.iter().max().copied().unwrap_or_default();
@@ -163,7 +162,7 @@ impl<C: GroupTypes> Requests<C> {
         read.and_then(Result::ok).unwrap_or(nothing)
     }
 
-    /// Answers a question for the record of a blob, from the replicas here.
+    /// Answers a request for a blob record from the local replicas.
     pub(crate) async fn answer_blob(&self, group: GroupId, index: LogIndex) -> Bytes {
         let here = self.replicas.of_group(group);
         let is_behind = here.iter().any(|replica| !replica.has_applied(index));

@@ -1,4 +1,4 @@
-//! Change feeds for who follows a group from this node: from a replica here, else in long questions from other nodes.
+//! Change feeds for local subscribers: from a local replica, or else by long polling other nodes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +16,7 @@ use crate::transport::Class;
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Requests<C> {
-    /// Subscribes to what `apply` emits under `topic`, wherever it happens.
+    /// Subscribes to what `apply` emits under `topic`, on any replica.
     pub(crate) fn subscribe(self: &Arc<Self>, group: GroupId, topic: u64) -> Feed {
         let (sender, feed) = Feed::new();
         if let Err(sender) = self.replicas.follow(group, topic, sender) {
@@ -25,7 +25,7 @@ impl<C: GroupTypes> Requests<C> {
         feed
     }
 
-    /// Tells a subscriber of the events that other nodes have, until it is gone or a replica here is in order again.
+    /// Forwards other nodes' events to a subscriber, until it closes or a local replica is healthy again.
     pub(super) fn follow_elsewhere(self: &Arc<Self>, group: GroupId, topic: u64, sender: Sender<FeedEvent>) {
         let requests = Arc::downgrade(self);
         let following = async move {
@@ -35,7 +35,7 @@ impl<C: GroupTypes> Requests<C> {
                 if number > 0 {
                     let subscriber = sender.clone();
                     match requests.replicas.follow(group, topic, sender) {
-                        // It may have missed something in between.
+                        // The subscriber may have missed events during the switch.
                         Ok(()) => return drop(subscriber.send(FeedEvent::Lagged).await),
                         Err(back) => sender = back,
                     }
@@ -60,12 +60,13 @@ impl<C: GroupTypes> Requests<C> {
         drop(C::spawn(following));
     }
 
-    /// Events of a topic from another node, in long questions. Between two of them some may be lost.
+    /// Long-polls another node for a topic's events. Events between two polls may be lost.
     async fn next_events(&self, group: GroupId, topic: u64, number: usize) -> Result<Vec<FeedEvent>, String> {
         let turn = self.follows.acquire().await;
         let _turn = turn.map_err(|error| error.to_string())?;
         let within_ms = match number {
-            // The first question only finds somebody to ask, for what has happened meanwhile not to wait for the next.
+            // The first poll only locates a node and returns immediately, so that earlier changes are noticed without waiting for
+            // the next event.
             0 => 0,
             _ if self.follows.available_permits() == 0 => FOLLOW_CROWDED_MS,
             _ => FOLLOW_MS,
@@ -77,7 +78,7 @@ impl<C: GroupTypes> Requests<C> {
         };
         let place = self
             .likely_leader(group, number)
-            .ok_or_else(|| "no replica in order".to_owned())?;
+            .ok_or_else(|| "no healthy replica".to_owned())?;
         let within = Duration::from_millis(within_ms + ATTEMPT_MS);
         let frame = rpc::write_request(&row, &[]);
         let reply = self.peers.call_place(place, Class::Log, frame, within).await;
@@ -92,11 +93,11 @@ impl<C: GroupTypes> Requests<C> {
                 })
                 .collect(),
             (ReplyRow::Refused { reason }, _) => Err(reason),
-            _ => Err("the reply does not fit the request".to_owned()),
+            _ => Err("the reply does not match the request".to_owned()),
         }
     }
 
-    /// Answers a question for events, from a replica here.
+    /// Answers a long poll for events from a local replica.
     pub(crate) async fn answer_follow(&self, group: GroupId, topic: u64, within_ms: u64) -> Bytes {
         let (sender, mut feed) = Feed::new();
         if self.replicas.follow(group, topic, sender).is_err() {

@@ -1,8 +1,8 @@
-//! Damaged pieces of bodies, and the good copies that take their places.
+//! Repairs damaged body pieces from intact copies.
 //!
 //! Invariants
-//! - What takes the place of a piece is another replica's record for the same entry, checked.
-//! - Whoever is told that a piece is mended may believe it: it is written and synced.
+//! - A replacement is another replica's verified record for the same entry.
+//! - A repair is reported as done only after it is written and synced.
 
 use std::time::Duration;
 
@@ -14,11 +14,10 @@ use crate::api::{ReadError, Token};
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Requests<C> {
-    /// Has a good copy take the place of the piece that one replica of this node has for an entry. Returns once nobody can
-    /// meet the damage any more: it is replaced, or nothing refers to it.
+    /// Replaces a local replica's damaged piece with an intact copy. Returns once the piece is replaced or no longer referenced.
     ///
     /// # Errors
-    /// When no other replica in reach has a good copy, or it cannot be written.
+    /// No other reachable replica has an intact copy, or the write fails.
     pub(crate) async fn mend_piece(
         &self,
         replica: ReplicaId,
@@ -28,7 +27,7 @@ impl<C: GroupTypes> Requests<C> {
         let gone = MendPieceError::NotHere(replica);
         let replica = self.replicas.get(replica).ok_or(gone)?;
         let group = replica.group();
-        // Until then another leader's entry may stand there, with another body.
+        // Until it is applied, the entry may be another leader's, with a different body.
         if !replica.wait_applied(Token(index.0), within).await {
             return Err(MendPieceError::NotApplied { group, index });
         }
@@ -46,13 +45,13 @@ impl<C: GroupTypes> Requests<C> {
     }
 }
 
-/// Why a damaged piece is still there.
+/// Why a damaged piece was not repaired.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum MendPieceError {
     /// Its replica does not run.
     #[error("replica {0} does not run here")]
     NotHere(ReplicaId),
-    /// What belongs there is not known yet.
+    /// The entry is not applied, so its piece is not yet certain.
     #[error("entry {index} of group {group} is not applied yet")]
     NotApplied {
         /// The group.
@@ -60,7 +59,7 @@ pub enum MendPieceError {
         /// The entry that carried the piece.
         index: LogIndex,
     },
-    /// Nobody has a good copy.
+    /// No replica supplied an intact copy.
     #[error(transparent)]
     NoCopy(#[from] ReadError),
     /// The shelf cannot be read or written.

@@ -1,17 +1,17 @@
-//! Requests to groups, from the side that asks and from the side that answers for a group.
+//! Requests to groups: the client side and the server side.
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | [`ClientSessions`]: requests of this process that are under way | each change of a group | the names of requests |
-//! | who said last that it leads a group | answers | the next request |
-//! | [`SharedReads`], [`ReadIndexes`]: who waits for a group's latest position | readers | the question that is under way |
-//! | questions for events that are under way | feeds | feeds, of which some have to wait |
+//! | [`ClientSessions`]: this process's requests in flight | each change of a group | request ids |
+//! | leader hints | answers | the next request |
+//! | [`SharedReads`], [`ReadIndexes`]: readers waiting for a group's latest position | readers | the request in flight |
+//! | permits for long polls | feeds | feeds, of which some have to wait |
 //!
 //! Invariants
 //! - A request takes effect once, however often it is sent.
-//! - What is answered from a replica here covers what the caller asked for.
+//! - A local replica answers only if it has applied the index that the caller requires.
 //!
-//! Must not know: who keeps groups in order.
+//! Must not know: group maintenance (`members`).
 
 mod answers;
 mod asking;
@@ -45,21 +45,21 @@ use crate::types::{CommandKind, GroupTypes, Incarnation, LogCommand, ReplicaPlac
 
 pub use self::mend::MendPieceError;
 
-/// See the module.
+/// Sends requests to groups, and answers them for local replicas.
 pub(crate) struct Requests<C: GroupTypes> {
     peers: Arc<Peers<C>>,
     replicas: Arc<Replicas<C>>,
     sessions: ClientSessions,
-    /// Where a group's leader is, as somebody said last.
+    /// The last reported leader of each group.
     hints: Mutex<HashMap<GroupId, ReplicaPlace>>,
     reads: ReadIndexes,
     shared_reads: SharedReads,
-    /// Places for questions for events at other nodes, which take long: they must leave some to everything else.
+    /// Limits long polls at other nodes, so that they leave call slots for other requests.
     follows: Semaphore,
 }
 
 impl<C: GroupTypes> Requests<C> {
-    /// For this start of the node.
+    /// Creates the request layer for this run of the node.
     pub(crate) fn new(peers: Arc<Peers<C>>, replicas: Arc<Replicas<C>>, incarnation: Incarnation) -> Self {
         Self {
             sessions: ClientSessions::new(peers.node(), incarnation),
@@ -72,7 +72,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// A command for the leader of a group, which is here, that has no effect on the state above and is not remembered.
+    /// An internal command for a group's local leader. It does not affect the application's state, and no outcome is stored.
     pub(crate) fn command(&self, group: GroupId, kind: CommandKind) -> LogCommand {
         LogCommand {
             log_time_ms: self.peers.timeline().stamp_ms(),
@@ -80,7 +80,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// An entry that changes nothing: nobody has ever asked for what it cancels.
+    /// A no-op entry: it cancels a request that was never made.
     pub(crate) fn nothing(&self) -> LogCommand {
         let never = RequestId {
             node: self.peers.node(),

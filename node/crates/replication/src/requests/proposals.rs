@@ -1,8 +1,8 @@
-//! Changes of groups: each is sent under one name until it has an outcome, or is kept from ever taking effect.
+//! Writes to groups. Each is retried under one request id until it has an outcome or is cancelled.
 //!
 //! Invariants
-//! - A request keeps its name however often it is asked, so asking again is harmless.
-//! - "Not done" is said only of a request that no leader took, or that a `Cancel` entry stopped (DESIGN P6).
+//! - A request keeps its id across retries, so retrying is safe.
+//! - `NotDone` is returned only if no leader accepted the request, or a `Cancel` entry stopped it (DESIGN P6).
 
 use std::time::Duration;
 
@@ -20,10 +20,10 @@ use crate::rpc::{self, ReplyRow};
 use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, LogCommand, RequestId, RequestOutcome};
 
-/// Why a group does not take what makes it grow.
+/// The reason why a group rejects commands that grow it.
 const NO_SPACE: &str = "most of its shelves are full";
 
-/// How all attempts at one request ended.
+/// The result of all attempts at one request.
 enum Settled {
     RequestOutcome(RequestOutcome),
     NotTaken(String),
@@ -32,7 +32,7 @@ enum Settled {
 }
 
 impl<C: GroupTypes> Requests<C> {
-    /// Sends one command, which the group takes from `level` on, until it has an outcome or `deadline` is over.
+    /// Retries one command until it has an outcome or `deadline` passes. The command needs a group level of at least `level`.
     async fn insist(
         &self,
         group: GroupId,
@@ -55,7 +55,7 @@ impl<C: GroupTypes> Requests<C> {
                     self.replicas.hear_committed(group, committed);
                     return Settled::RequestOutcome(outcome.with_reply(rest));
                 }
-                Attempt::Answer(..) => "the reply does not fit the request".to_owned(),
+                Attempt::Answer(..) => "the reply does not match the request".to_owned(),
                 Attempt::NotTaken(reason) => reason,
                 Attempt::NoSpace if !may_be_done => return Settled::NoSpace,
                 Attempt::NoSpace => NO_SPACE.to_owned(),
@@ -65,7 +65,7 @@ impl<C: GroupTypes> Requests<C> {
                     reason
                 }
             };
-            tracing::debug!(%group, number, reason, "the group has not taken a command yet");
+            tracing::debug!(%group, number, reason, "the group has not accepted the command yet");
             if deadline.is_over() {
                 return if may_be_done {
                     Settled::Unknown(reason)
@@ -78,7 +78,7 @@ impl<C: GroupTypes> Requests<C> {
         unreachable!("attempts go on until the deadline")
     }
 
-    /// Makes sure that the group takes requests of this incarnation. `Err` says why it does not.
+    /// Opens this incarnation's session in the group. `Err` has the reason for a failure.
     async fn open_session(&self, group: GroupId, session: &ClientSession, deadline: Deadline<C>) -> Result<(), String> {
         let _turn = C::timeout(deadline.left(), session.opening.lock())
             .await
@@ -125,9 +125,9 @@ impl<C: GroupTypes> Requests<C> {
             let settled = self.insist(group, &entry, command.level, || ticket.request(), deadline);
             match settled.await {
                 Settled::RequestOutcome(RequestOutcome::Reply { index, reply }) => return Ok(Applied { index, reply }),
-                // The group no longer knows this incarnation, so nothing of it was done: begin anew.
+                // The group no longer knows this incarnation, so the request had no effect. Reopen the session and retry.
                 Settled::RequestOutcome(RequestOutcome::NoSession(_)) if !deadline.is_over() => session.set_open(false),
-                // An earlier copy of the request may have taken effect before the other process came.
+                // An earlier attempt may have taken effect before the other process opened its session.
                 Settled::RequestOutcome(RequestOutcome::Stale) => {
                     tracing::warn!(%group, "another process has run under the name of this node, will reopen the session");
                     ticket.was_superseded();
@@ -141,7 +141,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// Has a group take an entry that changes nothing. Returns whether it has.
+    /// Commits a no-op entry. Returns whether it succeeded.
     pub(crate) async fn propose_nothing(&self, group: GroupId, within: Duration) -> bool {
         let command = self.nothing();
         let settled = self.insist(
@@ -154,7 +154,7 @@ impl<C: GroupTypes> Requests<C> {
         matches!(settled.await, Settled::RequestOutcome(_))
     }
 
-    /// Finds out what became of a request without an answer, or keeps it from ever taking effect.
+    /// Finds the outcome of an unanswered request, or cancels it so that it never takes effect.
     async fn settle(
         &self,
         group: GroupId,
@@ -181,7 +181,7 @@ fn check_size(bytes: usize, limit: usize) -> Result<(), ProposeError> {
     Ok(())
 }
 
-/// The session was closed by a later start of this node, or forgot the request: what became of it cannot be known here.
+/// A later run of this node closed the session, or the session dropped the request. The outcome cannot be known here.
 fn odd_outcome(group: GroupId, outcome: &RequestOutcome) -> ProposeError {
     let reason = format!("the group answered {outcome}");
     ProposeError::Uncertain { group, reason }

@@ -1,4 +1,4 @@
-//! Reads of a group's state: by a replica of this node, or else by whoever leads the group.
+//! Reads of a group's state, served by a local replica or else by the leader.
 
 use std::time::Duration;
 
@@ -40,16 +40,16 @@ impl<C: GroupTypes> Requests<C> {
                 within_ms: millis(deadline.left()),
             };
             let frame = rpc::write_request(&row, &request);
-            // A caller with much time has a long query, such as the check of a large account.
+            // A long deadline implies a slow query, such as the check of a large account.
             let within = deadline.for_attempt().max(deadline.left() / 2);
             let reason = match Box::pin(self.attempt(group, Class::Log, frame, number, within)).await {
                 Attempt::Answer(ReplyRow::Answer { index }, reply) => {
                     let token = Token(index);
                     return Ok(QueryReply { token, reply });
                 }
-                Attempt::Answer(..) | Attempt::NoSpace => "the reply does not fit the request".to_owned(),
+                Attempt::Answer(..) | Attempt::NoSpace => "the reply does not match the request".to_owned(),
                 Attempt::NotTaken(reason) | Attempt::Unknown(reason) => {
-                    // It may have no replica any more: another node is next.
+                    // That node may no longer have a replica, so try another one next.
                     self.set_hint(group, None);
                     reason
                 }
@@ -62,7 +62,7 @@ impl<C: GroupTypes> Requests<C> {
         unreachable!("attempts go on until the deadline")
     }
 
-    /// Asks a replica of this node, if one is there and not far behind.
+    /// Queries a local replica, if there is one that is not far behind.
     async fn query_local(&self, group: GroupId, at_least: Token, request: Bytes, left: Duration) -> Option<QueryReply> {
         for replica in self.replicas.furthest_first(group) {
             if !replica
@@ -81,7 +81,7 @@ impl<C: GroupTypes> Requests<C> {
         None
     }
 
-    /// What a read of a shelf of this node gives; `None` when its disk is slow, since others have it sooner then.
+    /// Awaits a read from a local shelf. Returns `None` if the disk is slow, because other replicas will then answer sooner.
     pub(super) async fn unless_slow<T: Send>(
         &self,
         place: ReplicaPlace,
@@ -94,7 +94,7 @@ impl<C: GroupTypes> Requests<C> {
     }
 }
 
-/// Has a replica of this node answer, as it stands.
+/// Queries a local replica's current state.
 pub(super) async fn ask<C: GroupTypes>(replica: &Replica<C>, request: Bytes) -> Result<(Token, Bytes), ShelfError> {
     if let Some(answer) = replica.machine().query_in_memory(&request) {
         return Ok(answer);

@@ -1,8 +1,7 @@
-//! ReadIndex, coalesced: however many sessions ask, one question per group is under way (DESIGN D6). Mostly
-//! `shared_reads.rs` has the answer before.
+//! Coalesced ReadIndex: one request per group is in flight, however many sessions ask (DESIGN D6). Usually `shared_reads.rs`
+//! answers first.
 //!
-//! Invariant: an answer comes from a round that began after it was asked for, so it covers everything acknowledged
-//! before.
+//! Invariant: a caller's answer comes from a round that began after the call, so it covers everything acknowledged before.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,7 +22,7 @@ use crate::types::GroupTypes;
 
 type Waiter = oneshot::Sender<Result<Token, ReadError>>;
 
-/// Who waits for which group.
+/// The waiting readers, by group.
 pub(super) type ReadIndexes = Rounds<GroupId, Waiter>;
 
 impl<C: GroupTypes> Requests<C> {
@@ -61,7 +60,7 @@ impl<C: GroupTypes> Requests<C> {
                     self.replicas.hear_committed(group, committed);
                     return Ok(Token(index));
                 }
-                Attempt::Answer(..) | Attempt::NoSpace => "the reply does not fit the request".to_owned(),
+                Attempt::Answer(..) | Attempt::NoSpace => "the reply does not match the request".to_owned(),
                 Attempt::NotTaken(reason) | Attempt::Unknown(reason) => reason,
             };
             if deadline.is_over() {
@@ -88,7 +87,7 @@ async fn run_rounds<C: GroupTypes>(requests: Arc<Requests<C>>, group: GroupId) {
             .ask_read_index(group, Deadline::after(Duration::from_millis(ATTEMPT_MS)))
             .await;
         for waiter in waiting {
-            // Whoever gave up needs no answer.
+            // The caller may have stopped waiting.
             let _ = waiter.send(answer.clone());
         }
     }

@@ -1,11 +1,11 @@
-//! Callers that share one question: one round for each key is under way, and who comes meanwhile waits for the next.
+//! Request coalescing. One round per key is in flight, and callers that arrive meanwhile wait for the next.
 //!
-//! Invariant: a caller's round begins after the caller has come.
+//! Invariant: a caller's round begins after the caller arrives.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-/// See the module. A key is there while its rounds run.
+/// The waiters for the next round, by key. A key is present while its rounds run.
 pub(super) struct Rounds<K, W>(Mutex<BTreeMap<K, Vec<W>>>);
 
 impl<K, W> Default for Rounds<K, W> {
@@ -23,7 +23,7 @@ impl<K: Ord, W> Rounds<K, W> {
         !is_running
     }
 
-    /// Begins a round for the first `most` that wait. If nobody waits, the rounds end.
+    /// Begins a round for the first `most` waiters. If there are none, the rounds end.
     pub(super) fn begin(&self, key: K, most: usize) -> Vec<W> {
         let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match rounds.get_mut(&key).filter(|waiting| !waiting.is_empty()) {

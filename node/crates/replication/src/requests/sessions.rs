@@ -1,10 +1,10 @@
-//! The asking side of exactly-once: which requests of this process are under way in each group (DESIGN D5; the answering side is
-//! `raft/sessions.rs`).
+//! The client side of exactly-once requests. Tracks this process's requests in flight in each group (DESIGN D5). The server side
+//! is `raft/sessions.rs`.
 //!
 //! Invariants
-//! - A counter is given once per incarnation and group.
-//! - A request keeps the incarnation that it began with, so a reopened session never repeats it under another name.
-//! - acked-below is the lowest counter under way: a request that still may be asked again is never below it.
+//! - A counter is used once per incarnation and group.
+//! - A request keeps its original incarnation, so a reopened session never repeats it under another id.
+//! - acked-below is the lowest counter in flight. A request that may still be retried is never below it.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -24,7 +24,7 @@ struct State {
 pub(crate) struct ClientSession {
     node: NodeId,
     state: Mutex<State>,
-    /// Held by whoever opens the session, so that the others wait for it.
+    /// Held by the task that opens the session, so that other tasks wait for it.
     pub(super) opening: tokio::sync::Mutex<()>,
 }
 
@@ -51,7 +51,7 @@ impl ClientSession {
         self.lock().is_open
     }
 
-    /// The group knows this incarnation now, or has forgotten it.
+    /// Records whether the group knows this incarnation.
     pub(crate) fn set_open(&self, is_open: bool) {
         self.lock().is_open = is_open;
     }
@@ -66,7 +66,7 @@ impl ClientSession {
         }
     }
 
-    /// Goes above an incarnation that the group knows. Only while the session is not open.
+    /// Raises the incarnation above one that the group knows. Call it only while the session is not open.
     pub(crate) fn supersede(&self, known: Incarnation) {
         let mut state = self.lock();
         if state.incarnation <= known {
@@ -74,7 +74,7 @@ impl ClientSession {
         }
     }
 
-    /// A new request.
+    /// Starts a new request.
     pub(crate) fn begin(self: &Arc<Self>) -> Ticket {
         let mut state = self.lock();
         let (incarnation, counter) = (state.incarnation, state.next);
@@ -89,7 +89,7 @@ impl ClientSession {
     }
 }
 
-/// A request under way; over when dropped.
+/// A request in flight. Dropping it ends the request.
 pub(crate) struct Ticket {
     session: Arc<ClientSession>,
     incarnation: Incarnation,
@@ -97,7 +97,7 @@ pub(crate) struct Ticket {
 }
 
 impl Ticket {
-    /// Its name, with what is acknowledged by now.
+    /// The request id, with the current acked-below.
     pub(crate) fn request(&self) -> RequestId {
         let state = self.session.lock();
         RequestId {

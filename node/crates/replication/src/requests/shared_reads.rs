@@ -1,4 +1,5 @@
-//! One exchange between two nodes confirms the reads that wait for any group of which they have the leader and a majority.
+//! Batched read confirmation. One exchange between two nodes confirms the pending reads of every group whose leader and majority
+//! are on those two nodes.
 //!
 //! | the leader is at | the exchange carries | the leader checks |
 //! |---|---|---|
@@ -7,7 +8,7 @@
 //!
 //! Invariants
 //! - Both nodes read their votes after the read has arrived. No clock is involved.
-//! - An exchange confirms a read or says nothing. Then `read_index.rs` asks the group by itself.
+//! - An exchange either confirms a read or gives no result. In that case `read_index.rs` asks the group separately.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +29,7 @@ use crate::rpc::{self, ConfirmedRow, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId};
 
-/// Who waits for an exchange with which node.
+/// The readers waiting for an exchange, by node.
 pub(super) type SharedReads = Rounds<NodeId, (GroupId, oneshot::Sender<ConfirmedRow>)>;
 
 type VoteRows = Vec<(ReplicaId, VoteRow)>;
@@ -109,7 +110,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// Answers an exchange. A leader that hangs is left out.
+    /// Answers an exchange. A stuck leader is skipped.
     pub(crate) async fn answer_confirm(&self, groups: Vec<(GroupId, VoteRows)>) -> Bytes {
         let answers = groups.into_iter().map(|(group, theirs)| async move {
             let committed = C::timeout(Duration::from_millis(CONFIRM_WITHIN_MS), self.confirm(group, theirs)).await;
@@ -122,7 +123,7 @@ impl<C: GroupTypes> Requests<C> {
         rpc::write_reply(&ReplyRow::Confirmed { groups }, &[])
     }
 
-    /// What is committed, if a replica here leads the group, and these votes and this node's own confirm that.
+    /// The committed log id, if a local replica leads the group and these votes and the local ones confirm that.
     async fn confirm(&self, group: GroupId, theirs: VoteRows) -> Option<LogId> {
         let leader = self.replicas.leader_of(group)?;
         let mut votes = self.replicas.last_votes(group);
@@ -130,7 +131,7 @@ impl<C: GroupTypes> Requests<C> {
         leader.confirm(votes).await
     }
 
-    /// The last votes of the group's replicas here, for a frame. A retired leader gets none.
+    /// The last votes of the group's local replicas, encoded for a frame. Votes for a retired leader are omitted.
     pub(super) fn vote_rows(&self, group: GroupId) -> VoteRows {
         let votes = self.replicas.last_votes(group).into_iter();
         let votes = votes.filter(|(_, vote)| !self.replicas.retired.has(vote.leader_id.node_id));

@@ -1,11 +1,12 @@
-//! Frames between nodes: requests, replies, and how they are written. `docs/developer/replication.md` has the table.
+//! The encoding of requests and replies between nodes. `docs/developer/replication.md` has the table.
 //!
-//! A frame is a version byte, a row of numbered fields, and after it the bytes that are not worth a copy: entry heads,
-//! blobs, payloads. Lengths of those stand in the row.
+//! A frame is a version byte, a row of numbered fields, and then raw bytes that should not be copied: entry heads, blobs and
+//! payloads. The row holds their lengths.
 //!
 //! Invariants
-//! - A request to a replica names it; whoever does not run that replica refuses, so a late frame reaches nobody else.
-//! - A frame that does not read as written is refused whole.
+//! - A request to a replica names that replica. A node that does not run it refuses, so a late frame never reaches another
+//!   replica.
+//! - A frame that fails to decode is refused entirely.
 
 mod rows;
 
@@ -36,23 +37,23 @@ pub(crate) fn read_reply(frame: &Bytes) -> Result<(ReplyRow, Bytes), RecordError
     open("reply", frame)
 }
 
-/// Says that a request had no effect, and why.
+/// The reply for a request that had no effect, with the reason.
 pub(crate) fn refused(reason: impl ToString) -> Bytes {
     let reason = reason.to_string();
     write_reply(&ReplyRow::Refused { reason }, &[])
 }
 
-/// Says that a request had no effect, since it is of a level above `upto`.
+/// The reply for a request that had no effect because its level is above `upto`.
 pub(crate) fn newer(upto: Level) -> Bytes {
     write_reply(&ReplyRow::Newer { upto }, &[])
 }
 
-/// Says that a request was for a replica that does not run here.
+/// The reply for a request to a replica that does not run here.
 pub(crate) fn not_here(replica: ReplicaId) -> Bytes {
     refused(format!("replica {replica} does not run here"))
 }
 
-/// Lengths fit: heads, payloads and blobs are bounded far below 4 GiB where they are made.
+/// Lengths always fit, because heads, payloads and blobs are limited to far below 4 GiB when they are created.
 pub(crate) fn len_u32(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len()).unwrap_or(u32::MAX)
 }
@@ -139,7 +140,7 @@ pub(crate) fn append_reply<C: GroupTypes>(reply: &AppendEntriesResponse<C>) -> B
     write_reply(&ReplyRow::Append { outcome }, &[])
 }
 
-/// The row that is made of the lengths of `frames`, and these behind it.
+/// Encodes a row built from the lengths of `frames`, followed by the frames.
 fn together<T: Encode<()>>(frames: &[Bytes], row: impl FnOnce(Vec<u32>) -> T) -> Bytes {
     let parts: Vec<&[u8]> = frames.iter().map(AsRef::as_ref).collect();
     seal_parts(&row(parts.iter().map(|part| len_u32(part)).collect()), &parts)
@@ -169,7 +170,7 @@ impl<C: GroupTypes> From<AppendRow> for AppendEntriesResponse<C> {
     }
 }
 
-/// `level` is the lowest at which the group takes the command.
+/// `level` is the minimum group level for the command.
 pub(crate) fn propose_request(group: GroupId, command: &LogCommand, level: Level) -> Bytes {
     let row = RequestRow::Propose {
         group,

@@ -1,4 +1,4 @@
-//! The rows that frames begin with. Numbers of kinds and fields are never reused once a release has written them.
+//! The rows at the start of frames. Variant and field numbers are never reused once a release has written them.
 
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -10,7 +10,7 @@ use crate::types::{CommandKind, Incarnation, ReplicaPlace, RequestId};
 /// A request's fixed part.
 #[derive(Encode, Decode)]
 pub(crate) enum RequestRow {
-    /// RequestVote, or its trial run.
+    /// RequestVote or a pre-vote.
     #[n(0)]
     Vote {
         #[n(0)]
@@ -37,11 +37,11 @@ pub(crate) enum RequestRow {
         commit: Option<LogIdRow>,
         #[n(4)]
         lengths: Vec<(u32, u32)>,
-        /// How far the leader's own log is on its disk.
+        /// How far the leader's own log is synced.
         #[n(5)]
         synced: Option<LogIdRow>,
     },
-    /// Leadership is to go to `leader`: forget the lease of `from`, and campaign if that is you.
+    /// Transfers leadership to `leader`. The receiver drops the lease of `from`, and campaigns if it is `leader`.
     #[n(2)]
     Transfer {
         #[n(0)]
@@ -64,7 +64,7 @@ pub(crate) enum RequestRow {
         payload_len: u32,
         #[n(4)]
         blob_len: Option<u32>,
-        /// The lowest level at which a group takes it.
+        /// The minimum group level for the command.
         #[cbor(n(5), default, skip_if = "Level::is_first")]
         level: Level,
     },
@@ -73,7 +73,7 @@ pub(crate) enum RequestRow {
     ReadIndex {
         #[n(0)]
         group: GroupId,
-        /// What the sender's own replicas of the group have voted for last.
+        /// The last votes of the sender's replicas of the group.
         #[n(1)]
         #[cbor(default)]
         votes: Vec<(ReplicaId, VoteRow)>,
@@ -94,7 +94,7 @@ pub(crate) enum RequestRow {
         #[n(0)]
         blob: BlobId,
     },
-    /// The next events of a topic, from any replica of the group; waits for one.
+    /// Long-polls any replica of the group for the next events of a topic.
     #[n(7)]
     Follow {
         #[n(0)]
@@ -104,7 +104,7 @@ pub(crate) enum RequestRow {
         #[n(2)]
         within_ms: u64,
     },
-    /// The last entry and the vote of a replica, to choose a new leader by.
+    /// Requests a replica's last entry and vote, for choosing a new leader.
     #[n(8)]
     LogEnd {
         #[n(0)]
@@ -119,7 +119,7 @@ pub(crate) enum RequestRow {
         last: LogIdRow,
         #[n(2)]
         lengths: Vec<(u32, u32)>,
-        /// Others came before, so that these count only where those are.
+        /// This is not the first page, so it is valid only if the earlier pages are staged.
         #[n(3)]
         #[cbor(default)]
         continues: bool,
@@ -127,7 +127,7 @@ pub(crate) enum RequestRow {
         #[n(4)]
         mark: Option<LevelMark>,
     },
-    /// Which blobs of the gathered rows, at or above `from`, are missing?
+    /// Asks which blobs of the staged rows, at or above `from`, are missing.
     #[n(10)]
     SnapshotLacks {
         #[n(0)]
@@ -137,7 +137,7 @@ pub(crate) enum RequestRow {
         #[n(2)]
         from: LogIndex,
     },
-    /// One of them, as older leaders send them. Its record follows.
+    /// One missing blob, as older leaders send it. Its record follows.
     #[n(11)]
     SnapshotBlob {
         #[n(0)]
@@ -147,8 +147,8 @@ pub(crate) enum RequestRow {
         #[n(2)]
         index: LogIndex,
     },
-    /// Some of them. Their records follow, in order, with these lengths. An older node refuses them, and gets its copy once it
-    /// is upgraded.
+    /// Several missing blobs. Their records follow, in order, with these lengths. An older node refuses this, and gets its copy
+    /// once it is upgraded.
     #[n(18)]
     SnapshotBlobs {
         #[n(0)]
@@ -158,7 +158,7 @@ pub(crate) enum RequestRow {
         #[n(2)]
         blobs: Vec<(LogIndex, u32)>,
     },
-    /// Everything is there: switch over.
+    /// The snapshot is complete: install it.
     #[n(12)]
     SnapshotInstall {
         #[n(0)]
@@ -170,31 +170,31 @@ pub(crate) enum RequestRow {
         #[n(3)]
         membership: StoredMembershipRow,
     },
-    /// The sender lives, and these of its shelves do not (DESIGN D13).
+    /// The sender is alive, and these of its shelves have failed (DESIGN D13).
     #[n(13)]
     Liveness {
         #[n(0)]
         bad_shelves: Vec<ShelfId>,
-        /// These have not enough room for everything (DESIGN D12).
+        /// These shelves are low on free space (DESIGN D12).
         #[n(1)]
         #[cbor(default)]
         short_of_room: Vec<(ShelfId, Room)>,
-        /// These are in use, and had better not lead (DESIGN D8).
+        /// These shelves are in use but should not lead (DESIGN D8).
         #[n(2)]
         #[cbor(default)]
         unfit_shelves: Vec<ShelfId>,
     },
-    /// What was seen from these replicas, which are about to run again (DESIGN D10)?
+    /// Asks what the receiver saw from these replicas, which are about to restart (DESIGN D10).
     #[n(14)]
     Seen {
         #[n(0)]
         of: Vec<ReplicaId>,
-        /// They run already: only whether they are retired is asked.
+        /// They are already running, so only ask whether they are retired.
         #[n(1)]
         #[cbor(default)]
         are_running: bool,
     },
-    /// Take over what the shelf has of these blobs of the snapshot, if it has exactly that. Their BLAKE3 values follow.
+    /// Asks the receiver to reuse identical copies of these snapshot blobs from its shelf. Their BLAKE3 values follow.
     #[n(16)]
     SnapshotReuse {
         #[n(0)]
@@ -204,7 +204,7 @@ pub(crate) enum RequestRow {
         #[n(2)]
         blobs: Vec<LogIndex>,
     },
-    /// What the state of a replica comes to at an entry that asked for it; waits until it has been applied.
+    /// Requests a replica's digest at a check entry. Waits until the entry is applied.
     #[n(15)]
     Digest {
         #[n(0)]
@@ -218,7 +218,7 @@ pub(crate) enum RequestRow {
         #[n(0)]
         lengths: Vec<u32>,
     },
-    /// May the shelf of this replica get what is of this level? It says so from then on (`level.rs`).
+    /// Asks whether this replica's shelf may receive data of this level. If so, the shelf records the level (`level.rs`).
     #[n(19)]
     Admit {
         #[n(0)]
@@ -233,7 +233,7 @@ pub(crate) enum RequestRow {
         #[n(0)]
         groups: Vec<(GroupId, Vec<(ReplicaId, VoteRow)>)>,
     },
-    /// In place of the heartbeats of groups that rest (`replicas/replica/rest.rs`).
+    /// Replaces the heartbeats of quiescent groups (`replicas/replica/rest.rs`).
     #[n(21)]
     RollCall {
         /// Followers, each with the last entry of its leader.
@@ -242,13 +242,13 @@ pub(crate) enum RequestRow {
     },
 }
 
-/// What a node contributes to a read of one group.
+/// A node's contribution to a read of one group.
 #[derive(Encode, Decode)]
 pub(crate) struct ConfirmedRow {
     /// The last votes of its replicas.
     #[n(0)]
     pub(crate) votes: Vec<(ReplicaId, VoteRow)>,
-    /// What is committed, if the node leads the group and the votes of both nodes confirm that.
+    /// The committed log id, if the node leads the group and the votes of both nodes confirm that.
     #[n(1)]
     pub(crate) committed: Option<LogIdRow>,
 }
@@ -272,19 +272,19 @@ pub(crate) enum ReplyRow {
         #[n(0)]
         outcome: AppendRow,
     },
-    /// Done; nothing to say.
+    /// Success, with no data.
     #[n(2)]
     Done,
-    /// To a proposal: what applying it answered. The reply follows.
+    /// To a proposal: the outcome of applying it. The reply follows.
     #[n(3)]
     Proposed {
         #[n(0)]
         outcome: OutcomeRow,
-        /// The entry that was proposed: replicas of whoever asked may apply it and all before it.
+        /// The proposed entry. The requester's replicas may apply it and all earlier entries.
         #[n(1)]
         committed: Option<LogIdRow>,
     },
-    /// Ask the leader, who may be this one.
+    /// The receiver does not lead the group. `leader` is a hint.
     #[n(4)]
     NotLeader {
         #[n(0)]
@@ -295,7 +295,7 @@ pub(crate) enum ReplyRow {
     At {
         #[n(0)]
         index: u64,
-        /// The entry there, if it is committed for certain.
+        /// The entry at that position, if it is known to be committed.
         #[n(1)]
         committed: Option<LogIdRow>,
     },
@@ -305,12 +305,12 @@ pub(crate) enum ReplyRow {
         #[n(0)]
         index: u64,
     },
-    /// To a request for a blob. Its record follows, if there is a whole one.
+    /// To a request for a blob. Its record follows if an intact one exists.
     #[n(7)]
     Blob {
         #[n(0)]
         found: bool,
-        /// There is one that is damaged, or known to be lost.
+        /// The local copy is damaged or known to be lost.
         #[n(1)]
         #[cbor(default)]
         is_damaged: bool,
@@ -322,19 +322,19 @@ pub(crate) enum ReplyRow {
         last: Option<LogIdRow>,
         #[n(1)]
         vote: VoteRow,
-        /// It may have forgotten something, and does not run.
+        /// The replica may have lost data, and does not run.
         #[n(2)]
         #[cbor(default)]
         is_doubtful: bool,
     },
-    /// Blobs that are missing, and where to ask on.
+    /// The missing blobs, and the start of the next page.
     #[n(11)]
     Lacks {
         #[n(0)]
         blobs: Vec<LogIndex>,
         #[n(1)]
         next: Option<LogIndex>,
-        /// Retired replicas of the group have left blobs there: it is worth a [`RequestRow::SnapshotReuse`].
+        /// Retired replicas of the group have left blobs there, so a [`RequestRow::SnapshotReuse`] is worthwhile.
         #[n(2)]
         #[cbor(default)]
         may_reuse: bool,
@@ -345,33 +345,33 @@ pub(crate) enum ReplyRow {
         #[n(0)]
         events: Vec<(u64, u32)>,
     },
-    /// To [`RequestRow::Seen`]; those that nothing is known of are left out.
+    /// To [`RequestRow::Seen`]. Replicas without a record are omitted.
     #[n(13)]
     Seen {
         #[n(0)]
         rows: Vec<SeenRow>,
-        /// Those of the replicas that never run again.
+        /// The retired replicas among those requested.
         #[n(1)]
         #[cbor(default)]
         retired: Vec<ReplicaId>,
-        /// How new the directory is that says so: see [`crate::GivenUp::recovered_ms`].
+        /// The recovery time of the directory that lists them. See [`crate::GivenUp::recovered_ms`].
         #[n(2)]
         #[cbor(default)]
         recovered_ms: u64,
     },
-    /// To [`RequestRow::Liveness`]: the node lives, and this is its time.
+    /// To [`RequestRow::Liveness`]: the node is alive, and this is its time.
     #[n(14)]
     Alive {
         #[n(0)]
         clock_ms: u64,
     },
-    /// No effect, no answer; the text says why.
+    /// The request was refused and had no effect.
     #[n(9)]
     Refused {
         #[n(0)]
         reason: String,
     },
-    /// No effect: the group has no room for what makes it grow (DESIGN D12).
+    /// No effect: the group lacks space for a command that grows it (DESIGN D12).
     #[n(15)]
     NoSpace,
     /// To [`RequestRow::Digest`].
@@ -379,20 +379,20 @@ pub(crate) enum ReplyRow {
     Digest {
         #[cbor(n(0), with = "minicbor::bytes")]
         digest: [u8; 32],
-        /// The level of the state, which says how its digest is taken.
+        /// The level of the state, which determines the digest algorithm.
         #[cbor(n(1), default, skip_if = "Level::is_first")]
         level: Level,
     },
-    /// To [`RequestRow::Digest`]: it is being taken. Ask again.
+    /// To [`RequestRow::Digest`]: the digest is still being computed. Retry.
     #[n(17)]
     DigestUnderWay,
-    /// To [`RequestRow::Shared`]. Replies follow, in order, with these lengths; an empty one is not there yet.
+    /// To [`RequestRow::Shared`]. Replies follow, in order, with these lengths. An empty one is not ready yet.
     #[n(18)]
     Shared {
         #[n(0)]
         lengths: Vec<u32>,
     },
-    /// No effect: it is of a level above this one, the highest that the node or the group takes.
+    /// No effect: the request needs a level above `upto`, the highest that the node or group accepts.
     #[n(19)]
     Newer {
         #[n(0)]
@@ -412,7 +412,7 @@ pub(crate) enum ReplyRow {
         #[n(0)]
         each: Vec<bool>,
     },
-    /// Whether the request took effect is not known here; the text says why.
+    /// The receiver does not know whether the request took effect.
     #[n(10)]
     Unsettled {
         #[n(0)]
@@ -420,7 +420,7 @@ pub(crate) enum ReplyRow {
     },
 }
 
-/// What was seen from one replica.
+/// The last vote and entry seen from one replica.
 #[derive(Clone, Copy, Encode, Decode)]
 pub(crate) struct SeenRow {
     #[n(0)]
@@ -431,7 +431,7 @@ pub(crate) struct SeenRow {
     pub(crate) last: Option<LogIdRow>,
 }
 
-/// What AppendEntries came to.
+/// The result of AppendEntries.
 #[derive(Encode, Decode)]
 pub(crate) enum AppendRow {
     #[n(0)]
@@ -450,7 +450,7 @@ pub(crate) enum AppendRow {
     },
 }
 
-/// What applying a command answered.
+/// The outcome of applying a command.
 #[derive(Encode, Decode)]
 pub(crate) enum OutcomeRow {
     #[n(0)]

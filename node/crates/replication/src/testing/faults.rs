@@ -21,7 +21,7 @@ const REASON: &str = "a test injects a fault";
 pub enum Fault {
     /// A proposal is refused, and has no effect.
     NotDone,
-    /// The same, because the shelves are full.
+    /// Like `NotDone`, because the shelves are full.
     NoSpace,
     /// A proposal takes effect, but its answer is lost.
     LostAnswer,
@@ -39,12 +39,12 @@ pub enum Fault {
     Unreadable,
     /// Blobs do not exist.
     BlobsGone {
-        /// So many reads succeed first.
+        /// The number of reads that succeed first.
         after: usize,
     },
     /// Blobs are damaged in all replicas.
     BlobsDamaged {
-        /// So many reads succeed first.
+        /// The number of reads that succeed first.
         after: usize,
     },
     /// This one blob is damaged in all replicas.
@@ -54,13 +54,13 @@ pub enum Fault {
 /// The calls so far.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Counts {
-    /// Proposals, whatever became of them.
+    /// Proposals, whatever their outcome.
     pub proposals: u64,
     /// Proposals that met [`Fault::Held`].
     pub held: u64,
     /// Proposals that took effect.
     pub applied: u64,
-    /// Those of them that had a blob.
+    /// Applied proposals that had a blob.
     pub blobs: usize,
     /// Queries that were passed on.
     pub queries: u64,
@@ -78,7 +78,7 @@ struct Group {
     counts: Counts,
 }
 
-/// See the module.
+/// A [`GroupClient`] wrapper that injects faults and counts calls.
 pub struct FaultyGroups<G> {
     inner: G,
     groups: Mutex<BTreeMap<GroupId, Group>>,
@@ -87,7 +87,7 @@ pub struct FaultyGroups<G> {
 }
 
 impl<G: GroupClient> FaultyGroups<G> {
-    /// Without a fault so far.
+    /// Wraps a client, with no faults set.
     pub fn new(inner: G) -> Self {
         Self {
             inner,
@@ -102,19 +102,20 @@ impl<G: GroupClient> FaultyGroups<G> {
         &self.inner
     }
 
-    /// All calls to a group meet this fault from now on; `None` ends it.
+    /// Injects this fault into all further calls to a group. `None` clears it.
     pub fn set(&self, group: GroupId, fault: impl Into<Option<Fault>>) {
         self.with(group, |group| group.lasting = fault.into());
     }
 
-    /// The same for every mail group.
+    /// Like `set`, for every mail group.
     pub fn set_all(&self, fault: Fault) {
         for group in self.inner.mail_groups() {
             self.set(group, fault);
         }
     }
 
-    /// The next proposals to a group meet these faults, one each; `None` lets one succeed. A plan goes before a lasting fault.
+    /// Injects these faults into a group's next proposals, one each. `None` lets one succeed. They take precedence over a lasting
+    /// fault.
     pub fn plan(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
         self.with(group, |group| group.planned.extend(faults));
     }

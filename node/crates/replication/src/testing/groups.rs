@@ -18,7 +18,7 @@ use crate::api::{
     StateMachine, Token,
 };
 
-/// See the module.
+/// An in-memory [`GroupClient`] with one replica per group.
 pub struct MemoryGroups<M> {
     groups: BTreeMap<GroupId, Mutex<Group<M>>>,
 }
@@ -27,7 +27,7 @@ struct Group<M> {
     replica: MemoryReplica<M>,
     /// The state of the local replica, while it lags behind the group.
     frozen: Option<(Token, StateView)>,
-    /// Each with its topic.
+    /// The subscribers and their topics.
     subscribers: Vec<(u64, Sender<FeedEvent>)>,
 }
 

@@ -28,7 +28,7 @@ pub struct Effects {
     pub has_written: bool,
 }
 
-/// See the module.
+/// A replica on a memory shelf, without Raft.
 pub struct MemoryReplica<M> {
     pub(super) machine: M,
     pub(super) group: GroupId,
@@ -36,13 +36,13 @@ pub struct MemoryReplica<M> {
     pub store: ReplicaStore,
     /// The index of the last entry.
     pub applied: u64,
-    /// The level at which it applies entries and answers queries. The first one at first.
+    /// The level at which it applies entries and answers queries. Initially the first level.
     pub level: Level,
     /// The log time, in milliseconds since 1970.
     pub now_ms: u64,
-    /// The log time advances by this much before each new entry. Zero at first.
+    /// Log time advances by this much before each new entry. Initially zero.
     pub tick_ms: u64,
-    /// Runs after every transaction: the place for an assertion that holds for all commands.
+    /// Runs after every transaction, for assertions that hold for all commands.
     pub invariant: fn(&Effects),
     /// The blob of each entry that had one, by index. Freed blobs stay.
     pub blobs: BTreeMap<u64, Bytes>,

@@ -1,4 +1,4 @@
-//! The history of a group leaves through a tap, and makes the same state elsewhere.
+//! A group's history is read through a tap and reproduces the same state elsewhere.
 
 use std::sync::Arc;
 
@@ -28,7 +28,7 @@ async fn a_base_and_the_entries_after_it_make_the_state_of_the_group_past_damage
     let mut base = taps[1].freeze().await.expect("read").expect("founded");
     let leader = &rig.leader().1.replicator;
     assert_eq!(leader.take_up_level(GROUP, Level(1)).await, Ok(Some(Level(1))));
-    // So many that the damaged ones are read from the disk.
+    // Write enough that the damaged pieces are read from disk.
     let later = rig.write(12).await;
     rig.damage(1, first[0]);
     rig.damage(1, later[1]);
@@ -55,7 +55,7 @@ async fn a_base_and_the_entries_after_it_make_the_state_of_the_group_past_damage
     );
     assert_eq!(replay.blobs(vec![later[1]]).await.expect("read"), [with_piece(1).blob]);
 
-    // The same index, written by a leader of an earlier term: what an archive has of a history that was given up.
+    // The same index from a leader of an earlier term, as in an archive of an abandoned history.
     let mut lost = base.position;
     lost.entry.term -= 1;
     assert!(matches!(
@@ -73,7 +73,7 @@ async fn a_piece_is_lost_only_if_every_replica_says_so() {
     rig.write(1).await;
     let tap = rig.replicator().tap(GROUP).expect("it runs here");
     let before = tap.freeze().await.expect("read").expect("founded").position;
-    // So many that the first is read from the disk.
+    // Write enough that the first piece is read from disk.
     let pieces = [rig.write(12).await[0]];
     let state = tap.freeze().await.expect("read").expect("founded");
     (0..2).for_each(|replica| rig.damage(replica, pieces[0]));

@@ -1,4 +1,4 @@
-//! A group takes up a level while programs differ in what they know.
+//! A group raises its level while nodes run different versions.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use replication::{Command, GroupClient};
 
 use crate::rig::{GROUP, Home, PATIENCE, REPLICAS, Rig, eventually};
 
-/// A command that groups take from this level on.
+/// A command that needs this group level.
 fn from_level(level: u32) -> Command {
     Command {
         payload: Bytes::new(),
@@ -17,13 +17,13 @@ fn from_level(level: u32) -> Command {
     }
 }
 
-/// The level at which a group takes a command, as its state machine sees it.
+/// The level at which a group applies a command, as its state machine sees it.
 async fn applied_at(home: &Home, command: Command) -> Level {
     let applied = home.replicator.propose(GROUP, command, PATIENCE).await.expect("taken");
     Level(u32::from_be_bytes(applied.reply[..].try_into().expect("a level")))
 }
 
-/// Has whoever leads the group take up the next level below `allowed`.
+/// Asks the group's leader to raise the level by one, up to `allowed`.
 async fn take_up(homes: &[Home], allowed: u32) -> Result<Level, String> {
     loop {
         for home in homes {
@@ -85,8 +85,8 @@ async fn a_group_stays_at_its_level_while_a_program_answers_that_does_not_know_t
     stop(&rig).await;
 }
 
-/// A node with an older program that was away when its group took up a level gets nothing of it when it is back. `has_log` says
-/// whether it would get it by the log or by a snapshot.
+/// A node with an older version that was unavailable while its group raised its level receives no data of that level afterwards.
+/// `has_log` selects catch-up from the log or from a snapshot.
 async fn keep_from_old_program(has_log: bool) {
     const PIECES: u8 = 12;
     let rig = Rig::of_programs(REPLICAS, |node| Level(u32::from(node < REPLICAS))).await;

@@ -1,5 +1,5 @@
-//! The transport between nodes, on loopback, with real certificates: who is let in, what is bounded, and what a caller
-//! is told when its peer goes away.
+//! Tests the inter-node transport on loopback with real certificates: authentication, limits, and the errors that a caller gets
+//! when its peer goes away.
 
 use std::collections::HashSet;
 use std::net::UdpSocket;
@@ -19,7 +19,7 @@ use replication::{Class, Transport, TransportError};
 
 const CLASSES: [Class; 3] = [Class::Vote, Class::Log, Class::Bulk];
 
-/// A request that names what the handler is to do with it, filled up to `len` bytes.
+/// A request that tells the handler what to do, padded to `len` bytes.
 fn request(what: u8, len: usize) -> Bytes {
     let mut bytes = vec![b'.'; len];
     bytes[0] = what;
@@ -191,7 +191,7 @@ async fn votes_pass_while_bulk_fills_every_slot_and_window() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
     a.knows(&b);
-    // Every slot and every byte that bulk may have is taken, and as many calls again wait.
+    // Use up all bulk slots and bytes, and queue as many calls again.
     let size = BULK.bytes_max / BULK.calls_max;
     let bulk: Vec<_> = (0..2 * BULK.calls_max)
         .map(|_| a.spawn(2, Class::Bulk, request(b's', size)))
@@ -256,7 +256,7 @@ async fn calls_in_flight_and_calls_that_wait_are_bounded() {
         assert!(call.as_mut().poll(&mut context).is_pending());
     }
     assert_eq!(call().as_mut().poll(&mut context), Poll::Ready(unreachable(2)));
-    // Who gives up leaves its place.
+    // A caller that gives up frees its queue slot.
     waiting.pop();
     assert!(call().as_mut().poll(&mut context).is_pending());
 
@@ -352,7 +352,7 @@ async fn a_peer_that_was_killed_and_started_again_on_its_port_is_reached_by_the_
         current.kill().await;
         current = Apart::start(&ca, 2, address);
         for class in CLASSES {
-            // The stale connection is told that it is, and does not run into its timeout.
+            // The stale connection is reset and does not wait for its timeout.
             while let Err(error) = a.call(2, class, request(b'e', 64)).await {
                 assert!(error.to_string().contains("reset"), "{error}");
             }
@@ -366,7 +366,7 @@ async fn a_peer_that_was_killed_and_started_again_on_its_port_is_reached_by_the_
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_handler_ever_sees_a_request_that_was_called_unreachable() {
     let ca = Authority::new();
-    // Peers die while they are dialed, and nobody tells.
+    // Peers die without notice while they are being dialed.
     let a = Node::waiting(&ca, 1, Waits::default());
     let mut b = Apart::start(&ca, 2, "127.0.0.3:0".parse().expect("an address"));
     let address = b.node.transport.local_addr();
@@ -421,7 +421,7 @@ async fn no_handler_ever_sees_a_request_that_was_called_unreachable() {
     b.kill().await;
 }
 
-/// Calls node 2 with one number after the other, and returns what came of each.
+/// Calls node 2 with consecutive numbers, and returns each result.
 async fn call_until(
     stopped: tokio::sync::watch::Receiver<bool>,
     transport: Arc<QuicTransport>,
@@ -435,7 +435,7 @@ async fn call_until(
         request.extend(number.to_be_bytes());
         // More than a datagram, so that requests are cut in the middle, too.
         request.resize(20_000, 0);
-        // Short now and then, so that deadlines pass at every step of a call.
+        // Use a short timeout now and then, so that deadlines expire at every stage of a call.
         let within = Duration::from_millis(if number.is_multiple_of(4) { 1 } else { 5_000 });
         let outcome = transport.call(node_id(2), class, request.into(), within).await;
         if outcome.is_err() {
@@ -462,7 +462,7 @@ async fn a_peer_that_closed_is_unreachable_and_is_reached_at_its_new_address() {
     assert!(moved.arrived() > 0);
 }
 
-/// Calls until the pause between dials is over.
+/// Retries a call until the dial backoff is over.
 async fn wait_until_reached(from: &Node, to: u8) {
     let start = Instant::now();
     while from.call(to, Class::Log, request(b'e', 1)).await.is_err() {
@@ -602,7 +602,7 @@ async fn a_barred_node_loses_its_connections_both_ways_gets_no_new_one_and_is_to
     b.knows(&a);
     let inward = b.spawn(1, Class::Log, request(b's', 7));
     a.wait_for_requests(1).await;
-    // Its call is all that says where it is.
+    // Its address is known only from its own call.
     let outward = a.spawn(2, Class::Log, request(b's', 7));
     b.wait_for_requests(1).await;
 
@@ -656,7 +656,7 @@ async fn a_key_that_stops_counting_during_the_dial_gets_no_call() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
     a.knows(&b);
-    // It counts for the check of the handshake alone. The news came before the connection was up, and so did not find it.
+    // The key is accepted only during the handshake. The key change came before the connection was up, and so missed it.
     let counts = AtomicBool::new(true);
     a.peers.check_keys(move |_| counts.swap(false, Ordering::Relaxed));
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));

@@ -1,4 +1,4 @@
-//! What the replicas of a group do for each other when one of them lacks something.
+//! How the replicas of a group help one that lacks data.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -18,7 +18,7 @@ use crate::rig::{Blobs, GROUP, Home, PATIENCE, PIECE, REPLICAS, Rig, eventually,
 #[tokio::test(flavor = "multi_thread")]
 async fn a_piece_is_mended_on_the_very_replica_that_has_it_damaged() {
     let rig = Rig::new(1).await;
-    // So many that the first is read from the disk.
+    // Write enough that the first piece is read from disk.
     let index = rig.write(12).await[0];
     rig.damage(2, index);
     let replica = ReplicaId(REPLICAS.into());
@@ -29,7 +29,7 @@ async fn a_piece_is_mended_on_the_very_replica_that_has_it_damaged() {
     let mended = rig.homes.iter().map(|home| home.shelf.mended_lately());
     assert!(mended.eq([0, 0, 1]), "the others had nothing to mend");
 
-    // Where all copies are damaged, nobody says that it was mended.
+    // If all copies are damaged, the repair must not report success.
     (0..3).for_each(|replica| rig.damage(replica, index));
     let within = Duration::from_secs(5);
     let mended = rig.replicator().mend_piece(replica, index, within).await;
@@ -47,7 +47,7 @@ async fn a_replica_that_stopped_by_itself_is_started_again_and_catches_up() {
         let mut all = home.replicator.status().into_iter();
         all.find(|status| status.replica == replica).expect("it is here")
     };
-    // Nothing can be read for a moment, which is no reason for the shelf to end.
+    // Reads fail briefly, which does not fail the shelf.
     home.disk.set_faults(MemFaults {
         fail_reads: Some(ErrorClass::Permission),
         ..MemFaults::default()
@@ -60,7 +60,7 @@ async fn a_replica_that_stopped_by_itself_is_started_again_and_catches_up() {
     assert_eq!(status().stopped, None);
     eventually(|| status().applied_index >= missed.0).await;
 
-    // One that cannot even be started is tried again, too.
+    // A replica that fails to start is retried too.
     let new = ReplicaId(9);
     let store = home.shelf.create_replica(new, GroupId(2)).expect("created");
     home.disk.set_faults(MemFaults {
@@ -79,7 +79,7 @@ async fn a_replica_that_stopped_by_itself_is_started_again_and_catches_up() {
 async fn replicas_are_compared_at_one_entry_however_long_one_of_them_takes() {
     let rig = Rig::new(1).await;
     rig.write(1).await;
-    // A shelf that is at the digest of another group.
+    // A shelf that is busy with another group's digest.
     let (other, others) = mpsc::channel::<()>();
     let busy = move || assert!(others.recv().is_err(), "it ends with the other end");
     rig.homes[2].shelf.run_aside(busy).expect("taken");
@@ -141,7 +141,7 @@ async fn a_replica_that_has_forgotten_what_others_saw_is_kept_and_does_not_run()
         "{started:?}"
     );
     assert!(home.replicator.status().is_empty());
-    // It may be the best that is left of the group.
+    // It may be the group's best remaining copy.
     assert_eq!(shelf.replicas().expect("listed")[0].state, ReplicaState::Doubtful);
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -155,7 +155,7 @@ async fn bodies_that_a_lost_replica_has_left_on_its_shelf_do_not_cross_the_netwo
     rig.write(PIECES).await;
     rig.purge_logs(PIECES).await;
 
-    // It must not run again, and what it has is whole.
+    // It must not run again, and its data is intact.
     let before = rig.wires.bytes.load(Ordering::Relaxed);
     let new = ReplicaId(4);
     rig.succeed(ReplicaId(3), new).await;
@@ -192,7 +192,7 @@ async fn a_piece_that_is_lost_everywhere_keeps_nobody_from_getting_all_the_rest(
     const PIECES: u8 = 12;
     let rig = Rig::new(REPLICAS).await;
     let (replica, last) = (ReplicaId(REPLICAS.into()), &rig.homes[2]);
-    // By the log: it was away when the piece was written, and then both others had it damaged.
+    // Through the log: it was unavailable when the piece was written, and then both other copies were damaged.
     let store = last.shelf.replica(replica).expect("it is there");
     last.replicator.end_replica(replica).await;
     let mut written = Vec::new();
@@ -212,7 +212,7 @@ async fn a_piece_that_is_lost_everywhere_keeps_nobody_from_getting_all_the_rest(
         let read = home.replicator.read_blob(id, PATIENCE).await;
         assert!(matches!(read, Err(ReadError::Damaged(lost)) if lost == id), "{read:?}");
     }
-    // By a snapshot.
+    // Through a snapshot.
     rig.purge_logs(PIECES).await;
     let new = ReplicaId(4);
     rig.succeed(replica, new).await;
@@ -288,7 +288,7 @@ async fn members_are_what_they_ought_to_be_only_once_that_is_committed() {
     let replicator = &rig.homes[leader].replicator;
     let proposed = replicator.mend_members(GROUP, &wanted, async { true }).await;
     assert!(matches!(proposed, Err(MendError::NotTaken { .. })), "{proposed:?}");
-    // The entry is in its log, and nobody else knows of it.
+    // The entry is only in its own log.
     assert_eq!(
         replicator.mend_members(GROUP, &wanted, async { true }).await,
         Ok(Mending::UnderWay)

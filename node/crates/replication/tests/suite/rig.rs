@@ -1,4 +1,4 @@
-//! A group of three replicas on disks in memory, on one node or on three, and the wires between them.
+//! A group of three replicas on in-memory disks, on one node or three, and the network between them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -19,10 +19,10 @@ use shelf::{Column, DamagedPiece, MemDisk, Scrubbed, Shelf};
 pub(crate) const GROUP: GroupId = GroupId(1);
 pub(crate) const REPLICAS: u8 = 3;
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
-/// Of noise, so that it is as large as it looks.
+/// The piece size. Pieces are random bytes, so that they do not compress.
 pub(crate) const PIECE: usize = 250_000;
 
-/// Its state has a row for each blob, until a command names its entry. It answers with the level at which it was asked.
+/// A state machine with a row per blob, until a command names that entry. It replies with the level at which it was called.
 pub(crate) struct Blobs;
 
 impl StateMachine for Blobs {
@@ -66,15 +66,15 @@ impl StateMachine for Blobs {
 pub(crate) struct Wires {
     pub(crate) nodes: OnceLock<BTreeMap<NodeId, Replicator<TokioTypes>>>,
     pub(crate) bytes: AtomicUsize,
-    /// From one of them to another passes only what has entries or a question in it.
+    /// From the first node to the second, only frames with entries or a request are delivered.
     pub(crate) quiet: OnceLock<(NodeId, NodeId)>,
-    /// They reach nobody, and nobody reaches them.
+    /// Nodes that are partitioned from all others.
     pub(crate) away: Mutex<BTreeSet<NodeId>>,
     /// The last frame with entries that each node has sent.
     pub(crate) frames: Mutex<BTreeMap<NodeId, Bytes>>,
 }
 
-/// Its end at one node.
+/// One node's end of the network.
 pub(crate) struct Wire(pub(crate) NodeId, pub(crate) Arc<Wires>);
 
 impl Transport for Wire {
@@ -108,7 +108,7 @@ impl Transport for Wire {
     }
 }
 
-/// Where a replica is, and what is there.
+/// A replica's location and the components there.
 pub(crate) struct Home {
     pub(crate) place: ReplicaPlace,
     pub(crate) disk: MemDisk,
@@ -136,12 +136,12 @@ pub(crate) struct Rig {
 }
 
 impl Rig {
-    /// On as many nodes, or all on one.
+    /// A rig on three nodes or on one.
     pub(crate) async fn new(nodes: u8) -> Self {
         Self::of_programs(nodes, |_| Level::KNOWN).await
     }
 
-    /// The same, with programs that know these levels.
+    /// Like `new`, with nodes that support the given levels.
     pub(crate) async fn of_programs(nodes: u8, knows: impl Fn(u8) -> Level) -> Self {
         let place = |number: u8| ReplicaPlace {
             node: NodeId([number.min(nodes); 16]),
@@ -196,20 +196,20 @@ impl Rig {
         &self.homes[0].replicator
     }
 
-    /// Who leads the group, and its replica there. For a group that has taken something.
+    /// The group's leader and its location. The group must have accepted an entry.
     pub(crate) fn leader(&self) -> (ReplicaId, &Home) {
         let mut homes = (1..).map(ReplicaId).zip(&self.homes);
         let leader = homes.find(|(_, home)| home.replicator.leads(GROUP));
         leader.expect("somebody leads")
     }
 
-    /// Has the group take an entry with a piece.
+    /// Commits an entry with a piece.
     pub(crate) async fn propose(&self, number: u8) -> LogIndex {
         let applied = self.replicator().propose(GROUP, with_piece(number), PATIENCE).await;
         applied.expect("taken").index
     }
 
-    /// Has every replica apply entries with so many pieces.
+    /// Writes `pieces` pieces and waits until every replica has applied them.
     pub(crate) async fn write(&self, pieces: u8) -> Vec<LogIndex> {
         let mut indexes = Vec::new();
         for number in 0..pieces {
@@ -236,13 +236,13 @@ impl Rig {
         disk.corrupt(Column::Blob, key.expect("written"));
     }
 
-    /// The third shelf has lost its replica, and gets another one, which becomes a member.
+    /// Replaces the third shelf's lost replica with a new one, which becomes a member.
     pub(crate) async fn succeed(&self, lost: ReplicaId, new: ReplicaId) {
         let succeeded = self.try_to_succeed(lost, new).await;
         succeeded.expect("all have the same");
     }
 
-    /// The same, unless replicas differ: then nobody gets a vote.
+    /// Like `succeed`, but if the replicas differ, none is promoted.
     pub(crate) async fn try_to_succeed(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MendError> {
         let home = &self.homes[2];
         home.replicator.end_replica(lost).await;
@@ -277,14 +277,14 @@ impl Rig {
         }
     }
 
-    /// Lets go of logs that had so many pieces: a new replica gets a snapshot.
+    /// Purges logs that held this many pieces, so that a new replica gets a snapshot.
     pub(crate) async fn purge_logs(&self, pieces: u8) {
         self.homes.iter().for_each(|home| home.replicator.tend_logs(1));
         let entries = |home: &Home| home.disk.keys(Column::Log).len();
         eventually(|| self.homes.iter().all(|home| entries(home) < pieces.into())).await;
     }
 
-    /// How many rows the log of each founding replica has.
+    /// The number of log rows of each initial replica.
     pub(crate) fn entries(&self) -> Vec<usize> {
         let of_home = |(number, home): (u64, &Home)| home.keys_of(ReplicaId(number), Column::Log);
         (1..).zip(&self.homes).map(of_home).collect()
@@ -311,7 +311,7 @@ pub(crate) fn with_piece(number: u8) -> Command {
     }
 }
 
-/// Whether the answer to a frame has these words in it.
+/// Whether a reply contains this text.
 pub(crate) fn says(answer: &Bytes, words: &str) -> bool {
     answer.windows(words.len()).any(|part| part == words.as_bytes())
 }

@@ -71,7 +71,7 @@ async fn what_the_directory_no_longer_wants_changes_no_vote() {
     assert_eq!(stepped, Ok(Mending::UnderWay));
     let stepped = replicator.mend_members(GROUP, &old.members, async { false }).await;
     assert_eq!(stepped, Ok(Mending::UnderWay));
-    // The directory says yes, and the change is called off and over before that answer arrives.
+    // The directory confirms, but the change is cancelled and ended before that reply arrives.
     let late = Box::pin(async { change(&rig, &ALL, true).await.is_ok() });
     let stepped = replicator.change_votes(GROUP, &old, late).await;
     assert!(matches!(stepped, Err(MendError::NotTaken { .. })), "{stepped:?}");

@@ -1,4 +1,4 @@
-//! The receiver of a snapshot: it gathers rows and blobs next to its present state.
+//! The snapshot receiver. It stages rows and blobs beside its current state.
 
 use bytes::Bytes;
 use mail_model::LogIndex;
@@ -17,7 +17,7 @@ const VALUE_BYTES: u32 = 32;
 
 /// One step at the receiver. Blocks on the disk.
 impl Machine {
-    /// Takes a step that gathers something; the install is another matter. Also returns the bytes that it has moved.
+    /// Handles one staging step, but not the install. Also returns the bytes moved.
     pub(crate) fn take_step(&self, row: RequestRow, rest: Bytes) -> Result<(ReplyRow, usize), SnapshotError> {
         let bytes = rest.len();
         match row {
@@ -63,7 +63,7 @@ impl Machine {
         staged.ok_or(SnapshotError::Overtaken(LogIndex(last.index)))
     }
 
-    /// Which of the blobs that the gathered state refers to are not here. A page at a time.
+    /// One page of the missing blobs that the staged state refers to.
     fn lacking(&self, last: LogId, from: LogIndex) -> Result<Lacking, SnapshotError> {
         let staging = self.staged(last)?;
         let live = self.app().live_blobs(&staging.view()?, from, COPY_BLOBS_MAX)?;
@@ -82,8 +82,8 @@ impl Machine {
         let (applied, shelf) = (self.applied().borrow().0, self.store().shelf().label());
         let mut blobs = Vec::new();
         for index in live.into_iter().filter(|index| !gathered.contains(index)) {
-            // A body that the replica has from before need not travel, if it is whole. What is not applied may not be
-            // committed either: then another leader's entry stands there, with another body.
+            // An intact local body need not be sent. An unapplied entry may be uncommitted, though: it may then be another
+            // leader's entry with a different body.
             let own = match index.0 <= applied {
                 true => whole(shelf, self.store().blob(index))?,
                 false => None,
@@ -102,8 +102,8 @@ impl Machine {
         })
     }
 
-    /// Takes over what retired replicas of the group have left here of these blobs, if it has the checksums that follow in
-    /// `values`. Returns the others.
+    /// Reuses those of these blobs that the group's retired replicas left on this shelf, if they match the checksums in `values`.
+    /// Returns the others.
     fn reuse(&self, last: LogId, blobs: Vec<LogIndex>, mut values: Bytes) -> Result<Lacking, SnapshotError> {
         let (staging, left) = (self.staged(last)?, self.store().left_behind()?);
         let shelf = self.store().shelf().label();
@@ -139,7 +139,7 @@ impl Machine {
         Ok(())
     }
 
-    /// Returns their bytes.
+    /// Stages blobs and returns their size in bytes.
     fn gather_blobs(&self, to: &Staging<'_>, blobs: Vec<(LogIndex, Bytes)>, from: Source) -> Result<usize, ShelfError> {
         let shelf = self.store().shelf().label().name.to_string();
         let bytes: usize = blobs.iter().map(|(_, record)| record.len()).sum();
@@ -149,7 +149,7 @@ impl Machine {
         Ok(bytes)
     }
 
-    /// What was gathered, ready to be installed.
+    /// The staged snapshot, ready to install.
     pub(crate) fn gathered(&self, last: LogId, membership: StoredMembership) -> Result<RaftSnapshot, SnapshotError> {
         Ok(RaftSnapshot {
             meta: GroupSnapshotMeta {
@@ -161,15 +161,15 @@ impl Machine {
     }
 }
 
-/// What a receiver has not got.
+/// The blobs that a receiver lacks.
 #[derive(Debug, Default)]
 struct Lacking {
     blobs: Vec<LogIndex>,
-    /// Where to ask on.
+    /// The start of the next page.
     next: Option<LogIndex>,
     /// Retired replicas of the group have left blobs on its shelf.
     may_reuse: bool,
-    /// What it has read of those that it has.
+    /// Bytes read of the blobs that it already has.
     read_bytes: usize,
 }
 
@@ -196,7 +196,7 @@ impl Source {
     }
 }
 
-/// Why a step of a transfer was not taken.
+/// Why a transfer step failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SnapshotError {
     #[error(transparent)]
@@ -205,12 +205,12 @@ pub(crate) enum SnapshotError {
     Record(#[from] crate::record::RecordError),
     #[error("blob {0} arrived damaged: {1}")]
     Damaged(LogIndex, PieceError),
-    /// It may be right, and another program has to take it.
-    #[error("blob {0} is of a later program: {1}")]
+    /// The blob may be valid, but only a later version can accept it.
+    #[error("blob {0} was written by a later version: {1}")]
     Newer(LogIndex, PieceError),
-    #[error("the snapshot up to {0} is not the one that is being gathered")]
+    #[error("the snapshot up to {0} is not the one being staged")]
     Overtaken(LogIndex),
-    #[error("not a step that gathers a snapshot")]
+    #[error("the request is not a snapshot staging step")]
     NoStep,
 }
 
@@ -260,7 +260,7 @@ mod tests {
         let sent = [5, 6].map(|index| (LogIndex(index), rpc::len_u32(&one)));
         let records = Bytes::from([&one[..], &one[..]].concat());
         first.take_blobs(upto(8), &sent, records).unwrap();
-        // Another leader, further on: the body of entry 5 was deleted meanwhile.
+        // Another leader with a later snapshot, in which the body of entry 5 is deleted.
         let second = machine(store.clone(), &[6, 7, 9]);
         second.take_rows(upto(10), false, &[], Bytes::new()).unwrap();
         assert_eq!(lacking(&second, upto(10)), [7, 9]);
@@ -314,7 +314,7 @@ mod tests {
         machine.take_rows(last, false, &[], Bytes::new()).unwrap();
         let wanted = machine.lacking(last, LogIndex(0)).unwrap();
         assert!(wanted.may_reuse);
-        // The group went on from a replica that had another entry at 3, and has one at 4 that was never here.
+        // The group was recovered from a replica with a different entry at 3, and has one at 4 that was never here.
         let values = ["body 1", "another body", "body 4"].map(|text| *blake3::hash(text.as_bytes()).as_bytes());
         let values = Bytes::from(values.concat());
         assert_eq!(

@@ -1,19 +1,19 @@
-//! A group snapshot on its way from the leader to a replica whose log no longer reaches back (DESIGN D7).
+//! Transfers a group snapshot from the leader to a replica that can no longer catch up from the log (DESIGN D7).
 //!
-//! The sender pages through its view: rows, then the blobs that the receiver says it lacks, then the install. The
-//! receiver gathers them next to its present state; what its shelf has already, checked, is not sent again. Only the last step
-//! touches its state, and that flips a pointer. `docs/developer/replication.md` has the steps.
+//! The sender pages through its view: first the rows, then the blobs that the receiver reports missing, then the install request.
+//! The receiver stages them beside its current state. Verified blobs already on its shelf are not sent again. Only the last step
+//! changes its state, by switching a pointer. `docs/developer/replication.md` has the steps.
 //!
 //! Invariants
-//! - Nothing is installed before every blob that the state refers to is there, checked against its BLAKE3, or is known to be lost.
-//! - What the receiver has already counts only as far as it has applied its log, and what a retired replica has left only if
-//!   its checksum is the sender's: an index alone names no blob.
-//! - What is damaged at either end comes from a third replica or from the sender, and the transfer goes on.
-//! - A step that is repeated changes nothing. One that belongs to another snapshot than the one being gathered is refused,
-//!   unless it is the first; so is one from before the receiver's shelf was opened, which may have forgotten the last steps.
-//! - The sender holds its view for the rows only, since a view keeps the garbage of all groups on the shelf. It keeps its log
-//!   instead: blobs never change, and only a purge removes them.
-//! - Transfers take turns on a shelf, and let users go first (`pace.rs`).
+//! - Nothing is installed until every blob that the state refers to is present and matches its BLAKE3, or is known to be lost.
+//! - The receiver reuses its own blobs only up to its applied index, and a retired replica's only if the checksum matches the
+//!   sender's. An index alone does not identify a blob.
+//! - A blob that is damaged at either end is fetched from a third replica or from the sender, and the transfer continues.
+//! - Steps are idempotent. A step for a snapshot other than the one being staged is refused, unless it is a first step. So is a
+//!   step of a transfer that began before the receiver's shelf was opened, because the shelf may have lost the last steps.
+//! - The sender holds its view only for the rows, because a view blocks garbage collection for all groups on the shelf. It pins
+//!   its log instead: blobs never change, and only a purge removes them.
+//! - Transfers share a shelf's throttle and yield to user traffic (`pace.rs`).
 
 mod gather;
 mod send;

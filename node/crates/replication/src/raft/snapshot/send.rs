@@ -1,4 +1,4 @@
-//! The sender of a snapshot: rows, then the blobs that the receiver lacks, then the install.
+//! The snapshot sender. It sends the rows, then the blobs that the receiver lacks, then the install request.
 
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
@@ -26,20 +26,20 @@ use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId, Vote};
 
-const ODD_REPLY: &str = "the reply does not fit the request";
+const ODD_REPLY: &str = "the reply does not match the request";
 
 /// Counts the snapshots that a replica is sending.
 #[derive(Default)]
 pub(crate) struct Transfers(Arc<()>);
 
 impl Transfers {
-    /// Whether there is one.
+    /// Whether any transfer is running.
     pub(crate) fn any(&self) -> bool {
         Arc::strong_count(&self.0) > 1
     }
 }
 
-/// Sends a whole snapshot and has it installed.
+/// Sends a whole snapshot and asks the receiver to install it.
 pub(crate) async fn send<C: GroupTypes>(
     peer: &Peer<C>,
     vote: Vote,
@@ -47,20 +47,20 @@ pub(crate) async fn send<C: GroupTypes>(
     option: RPCOption,
 ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
     let GroupSnapshot::View(view, machine) = snapshot.snapshot else {
-        return Err(storage_error("a gathered snapshot is not for sending"));
+        return Err(storage_error("cannot send a staged snapshot"));
     };
     let Some(last) = snapshot.meta.last_log_id else {
-        return Err(storage_error("an empty snapshot is not for sending"));
+        return Err(storage_error("cannot send an empty snapshot"));
     };
     let transfer = Transfer {
         peer,
         machine,
         last,
-        // openraft's time is for one small call; each of our steps is one.
+        // openraft's timeout is meant for one small call, so it applies to each step.
         step: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_MS))),
     };
     let mut from = transfer.send_rows(&view, Vec::new()).await?;
-    // Only now, so that the attempts to reach a replica that is away keep no log.
+    // Count the transfer only after the first reply, so that attempts to reach an unavailable replica do not pin the log.
     let _counted = transfer.machine.transfers().0.clone();
     while let Some(start) = from {
         from = transfer.send_rows(&view, start).await?;
@@ -84,10 +84,10 @@ pub(crate) async fn send<C: GroupTypes>(
     Ok(SnapshotResponse::new(held))
 }
 
-/// One snapshot on its way to one replica.
+/// One snapshot transfer to one replica.
 struct Transfer<'p, C: GroupTypes> {
     peer: &'p Peer<C>,
-    /// Of the replica that sends.
+    /// The sending replica's state machine.
     machine: Machine,
     /// The last entry that the snapshot reflects.
     last: LogId,
@@ -150,7 +150,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
         self.call(&row, &parts).await.map(drop)
     }
 
-    /// A page of the blobs that have to travel, and where the next page begins.
+    /// Asks for one page of missing blobs. Also returns the start of the next page.
     async fn ask_lacking(&self, from: LogIndex) -> Result<(VecDeque<LogIndex>, Option<LogIndex>), StreamingError<C>> {
         let row = RequestRow::SnapshotLacks {
             to: self.peer.target(),
@@ -167,12 +167,12 @@ impl<C: GroupTypes> Transfer<'_, C> {
         Ok((blobs.into(), next))
     }
 
-    /// Has the receiver take over what retired replicas have left there of these blobs. Returns those that have to travel.
+    /// Asks the receiver to reuse what retired replicas left there of these blobs. Returns those that must still be sent.
     async fn have_reused(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
         let (mut values, mut left) = (BytesMut::new(), VecDeque::from(blobs.clone()));
         while !left.is_empty() {
             for (_, record) in self.read_blobs(&mut left).await? {
-                // Nothing has the value of one that is lost.
+                // A lost piece gets a zero checksum, which matches nothing.
                 values.extend_from_slice(&piece::summary(&record).map_or([0; 32], |found| found.value));
             }
         }
@@ -187,7 +187,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
         }
     }
 
-    /// Takes the first of `blobs` out, as many as one step carries and at least one, and reads them.
+    /// Removes and reads a prefix of `blobs`: as many as fit in one step, and at least one.
     async fn read_blobs(&self, blobs: &mut VecDeque<LogIndex>) -> Result<Records, StreamingError<C>> {
         let (store, wanted) = (self.machine.store().clone(), blobs.clone());
         let read = in_turn::<C, _>(self.shelf(), move || {
@@ -218,14 +218,14 @@ impl<C: GroupTypes> Transfer<'_, C> {
     async fn fetch(&self, index: LogIndex) -> Result<Bytes, StreamingError<C>> {
         let machine = self.machine.clone();
         let is_live = self.shelf().run_io(move || machine.refers_to(index));
-        // A purge that was under way when the transfer began may have removed it. The next snapshot does not need it.
+        // A purge that was running when the transfer began may have removed it. The next snapshot will not need it.
         if !is_live.await.map_err(shelf_error)? {
             return Err(storage_error(format!("blob {index} was deleted meanwhile")));
         }
         self.peer.log().fetch_and_mend(index).await.map_err(storage_error)
     }
 
-    /// Has the receiver take a step, as one of few that are sent from this shelf at a time.
+    /// Sends one step to the receiver. A permit limits the concurrent steps from this shelf.
     async fn call(&self, row: &RequestRow, parts: &[&[u8]]) -> Result<ReplyRow, StreamingError<C>> {
         let _permit = self.shelf().bulk().permit().await;
         let called = self.peer.call(Class::Bulk, seal_parts(row, parts), &self.step).await;
@@ -277,7 +277,7 @@ fn shelf_error<C: GroupTypes>(error: ShelfError) -> StreamingError<C> {
     ))
 }
 
-/// The transfer cannot go on; it is begun anew later.
+/// An error that aborts the transfer. It is restarted later.
 fn storage_error<C: GroupTypes>(text: impl ToString) -> StreamingError<C> {
     StreamingError::Network(openraft::errors::NetworkError::from_string(text))
 }

@@ -1,4 +1,4 @@
-//! Whole transfers between two disks in memory, and what the tests of single steps share with them.
+//! Complete transfers between two in-memory disks, and helpers shared with the single-step tests.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -22,7 +22,7 @@ use crate::types::{LogId, ReplicaPlace, StoredMembership, TokioTypes, Vote};
 const BODIES: &[u64] = &[1, 2, 3, 4, 5, 6, 7];
 const REPLICA: ReplicaId = ReplicaId(1);
 
-/// Its state refers to the blobs of these entries.
+/// A state machine that references the blobs of these entries.
 struct Needs(&'static [u64]);
 
 impl StateMachine for Needs {
@@ -190,7 +190,7 @@ impl BlobSource for Receiver {
 
 #[tokio::test]
 async fn a_power_cut_at_any_step_of_a_transfer_or_after_it_costs_no_body() {
-    // Rows, the question, two steps with blobs, and the install.
+    // Rows, the request for missing blobs, two steps with blobs, and the install.
     const STEPS: usize = 5;
     let from = machine(sender(BODIES).1, BODIES);
     for (cut_at, crash) in (1..=STEPS).flat_map(|at| [(at, Crash::LoseUnsynced), (at, Crash::KeepAll)]) {

@@ -1,4 +1,4 @@
-//! What other replicas of the group ask of one that runs here.
+//! Handlers for requests from the group's other replicas.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use crate::types::{GroupTypes, LogId, StoredMembership, Vote};
 impl<C: GroupTypes> Replica<C> {
     pub(crate) async fn append(self: &Arc<Self>, mut request: AppendEntriesRequest<C>) -> Bytes {
         let arrived = C::now();
-        // What the directory says counts at every node at once.
+        // Directory changes must take effect on every node immediately.
         if self.group() != GroupId::SYSTEM && self.committed().by_request(&mut request) {
             self.pause();
         }
@@ -83,7 +83,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// The end of the log and the vote held: what a new leader is chosen by.
+    /// Reports the last log id and the vote, for choosing a new leader.
     pub(crate) async fn log_end(&self) -> Bytes {
         let held = self
             .raft

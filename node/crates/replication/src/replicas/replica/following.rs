@@ -1,4 +1,4 @@
-//! What a replica hears of its leader. `raft/commit_news.rs` has the rules by which it believes what is committed.
+//! A follower's view of its leader. `raft/commit_news.rs` has the rules for accepting a commit index.
 
 use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -25,7 +25,7 @@ impl<C: GroupTypes> Replica<C> {
         self.committed.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether a leader has sent anything lately.
+    /// Whether a leader has sent anything recently.
     pub(super) fn hears_leader(&self) -> bool {
         let missed_after = Duration::from_millis(LEADER_MISSED_MS);
         self.heard().is_some_and(|heard| heard.elapsed() < missed_after)
@@ -35,12 +35,12 @@ impl<C: GroupTypes> Replica<C> {
         self.metrics().vote
     }
 
-    /// What it has voted for last. It has answered no later leader or candidate: votes are stored before that.
+    /// The last stored vote. The replica has answered no later leader or candidate, because votes are stored before the reply.
     pub(crate) fn last_vote(&self) -> Option<Vote> {
         Vote::from_record(&self.machine.store().vote()?).ok()
     }
 
-    /// Takes note of what the leader has told this node to be committed, if this replica follows it. The entry may come later.
+    /// Records a commit index that the leader sent to this node, if this replica follows that leader. The entry may arrive later.
     pub(crate) fn hear_committed(self: &Arc<Self>, committed: LogId) {
         let leader = Vote {
             leader_id: committed.leader_id,
@@ -57,7 +57,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Applies after a while what is heard until then, and so on until nothing is.
+    /// Starts a task that periodically applies the commits learned meanwhile, until there are none.
     pub(super) fn pause(self: &Arc<Self>) {
         let replica = Arc::downgrade(self);
         drop(C::spawn(async move {
@@ -73,13 +73,14 @@ impl<C: GroupTypes> Replica<C> {
         }));
     }
 
-    /// Whether it has voted for this leader last, and hears it.
+    /// Whether its last vote is for this leader, and it has heard from a leader recently.
     pub(super) fn follows(&self, leader: Vote) -> bool {
         self.hears_leader() && self.last_vote() == Some(leader)
     }
 
-    /// Has openraft apply what is committed, unless there is another leader by now, whose next request says it. Openraft takes it for
-    /// a sign of life: from a leader that answers but reaches nobody, it would put off every election.
+    /// Passes a commit index to openraft, unless the leader has changed. The new leader's next request then carries it. openraft
+    /// treats this as a heartbeat, so a leader that answers requests but reaches no follower could otherwise postpone every
+    /// election.
     fn tell_committed(&self, news: Option<(Vote, LogId)>) {
         let Some((vote, committed)) = news.filter(|(leader, _)| self.follows(*leader)) else {
             return;
@@ -90,16 +91,16 @@ impl<C: GroupTypes> Replica<C> {
             entries: Vec::new(),
             leader_commit: Some(committed),
         };
-        // The first poll hands it over. Nobody needs the answer, which waits for the disk.
+        // The first poll submits the request. The reply waits for the disk and is not needed.
         let _ = self.raft.append_entries(request).now_or_never();
     }
 
-    /// Whether this replica has applied an entry, so that what it has of it is what every replica has.
+    /// Whether this replica has applied an entry. If so, its copy of the entry is the same as on every replica.
     pub(crate) fn has_applied(&self, index: LogIndex) -> bool {
         self.applied().0 >= index.0
     }
 
-    /// How far this replica has applied its log.
+    /// The applied index.
     pub(crate) fn applied(&self) -> Token {
         *self.machine.applied().borrow()
     }

@@ -1,5 +1,4 @@
-//! What a replica does as the leader of its group, and to have a good one: it keeps its followers, hands over, and campaigns only
-//! where it may.
+//! Leadership of a replica: heartbeats, leadership transfer, and permission to campaign.
 
 use std::cmp::Reverse;
 use std::time::Duration;
@@ -13,10 +12,10 @@ use super::{Proposed, Replica};
 use crate::limits::PROOF_MS;
 use crate::types::{GroupTypes, LogCommand, LogId, ReplicaPlace};
 
-/// How a leader keeps its followers.
+/// How a leader keeps its followers from campaigning.
 pub(crate) enum Beat {
     Heartbeat,
-    /// The group rests at this entry.
+    /// The group is quiescent at this entry.
     RollCall(LogId),
 }
 
@@ -25,16 +24,16 @@ impl<C: GroupTypes> Replica<C> {
         self.raft.is_leader()
     }
 
-    /// Who leads the group as far as this replica knows.
+    /// The group's leader, as far as this replica knows.
     pub(crate) fn leader(&self) -> Option<(ReplicaId, ReplicaPlace)> {
         let (who, place, leads) = self.leader_or_candidate()?;
         leads.then_some((who, place))
     }
 
-    /// Who leads the group as far as this replica knows, or, when it has voted for another one since and heard of no outcome, that
-    /// candidate; and whether it leads.
+    /// The replica named by the current vote, and whether it leads. It is only a candidate if the election's outcome is still
+    /// unknown here.
     pub(crate) fn leader_or_candidate(&self) -> Option<(ReplicaId, ReplicaPlace, bool)> {
-        // Borrowed for no longer than a look takes, since every group is asked ten times a second.
+        // Borrow only briefly, because every group is polled ten times a second.
         let metrics = self.raft.server_metrics();
         let metrics = metrics.borrow_watched();
         let who = metrics.vote.leader_id.node_id;
@@ -42,8 +41,8 @@ impl<C: GroupTypes> Replica<C> {
         Some((who, place, metrics.vote.committed))
     }
 
-    /// Sees to its timers, which is to be done every [`HEARTBEAT_MS`]. openraft looks at the election timeout, ten times a
-    /// second, only while the replica misses a leader. Returns what is due if the replica leads others.
+    /// Updates the replica's timers. Call it every [`HEARTBEAT_MS`]. openraft checks the election timeout, ten times a second,
+    /// only while the replica misses a leader. Returns the action that is due if the replica leads others.
     pub(crate) fn beat(&self) -> Option<Beat> {
         let followers = self.followers();
         let misses_leader = followers.is_none() && !self.hears_leader() && !self.awaits_roll_call();
@@ -52,11 +51,11 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     pub(crate) async fn send_heartbeats(&self) {
-        // One that is stopping leads nobody any more.
+        // This fails only on a stopping replica, which no longer leads.
         let _ = self.raft.trigger().heartbeat().await;
     }
 
-    /// How many it leads, if it is the leader.
+    /// The number of followers, if this replica leads.
     fn followers(&self) -> Option<usize> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -64,12 +63,12 @@ impl<C: GroupTypes> Replica<C> {
         (metrics.state == ServerState::Leader).then_some(members.saturating_sub(1))
     }
 
-    /// Lets it campaign by its own timer, or keeps it from that.
+    /// Enables or disables campaigning on election timeout.
     pub(crate) fn set_campaigns(&self, campaigns: bool) {
         self.raft.runtime_config().elect(campaigns);
     }
 
-    /// Hands leadership to the voter that is furthest and fit to lead, if this replica leads. Returns at once.
+    /// Transfers leadership to the fit voter with the longest log, if this replica leads. Does not wait for the result.
     pub(crate) async fn hand_over(&self, unfit: impl Fn(ReplicaPlace) -> bool + Send) {
         let status = self.status();
         if !status.leads {
@@ -88,13 +87,13 @@ impl<C: GroupTypes> Replica<C> {
         };
         if let Some((to, ..)) = voters.max_by_key(|(id, ..)| (matched(id), Reverse(*id))) {
             self.end_rest();
-            // A leader that is stopping already has nothing to hand over.
+            // A leader that is already stopping has nothing to transfer.
             let _ = self.raft.trigger().transfer_leader(*to).await;
         }
     }
 
-    /// Hands leadership to a voter that has all that is committed, and takes `nothing`, a command without effect, as well: a
-    /// disk that has just begun to hang shows by that alone. Returns whether the voter was asked to lead.
+    /// Transfers leadership to a voter that has all committed entries and also acknowledges the no-op `nothing`. Only a new write
+    /// reveals a disk that has just started to hang. Returns whether the transfer was requested.
     pub(crate) async fn hand_over_to(&self, voter: ReplicaId, nothing: LogCommand) -> bool {
         if !self.has_all(voter) || !matches!(self.propose(nothing).await, Proposed::Applied(..)) {
             return false;
@@ -103,8 +102,8 @@ impl<C: GroupTypes> Replica<C> {
         self.has_all(voter) && self.raft.trigger().transfer_leader(voter).await.is_ok()
     }
 
-    /// Whether this replica leads, and a voter has all that is committed on its disk; this one, too, since it could not vote
-    /// for the other with a disk that hangs, and would hold up who asks it.
+    /// Whether this replica leads, and both it and `voter` have all committed entries on disk. A leader with a hung disk could
+    /// not vote for its successor and would stall the vote request.
     fn has_all(&self, voter: ReplicaId) -> bool {
         let status = self.status();
         let is_there = |id| {

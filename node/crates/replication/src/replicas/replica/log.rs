@@ -1,4 +1,4 @@
-//! What a replica keeps of its log, and of the bodies that its entries gave up. `retention.rs` says when it lets go of what.
+//! Purges a replica's log and the bodies that its entries freed. `retention.rs` decides when and how far.
 
 use std::ops::Range;
 use std::sync::atomic::Ordering;
@@ -14,10 +14,10 @@ use crate::limits::SNAPSHOT_STEP_MS;
 use crate::raft::durably;
 use crate::types::{GroupTypes, InstantOf};
 
-/// The last entry of a group's founding: its first members, and the first leader's own.
+/// The last entry of a group's bootstrap. The bootstrap entries are the initial membership and the first leader's entry.
 const FOUNDING: u64 = 1;
 
-/// When a replica was last looked at for bodies to remove, and whether it had any.
+/// When a replica was last checked for bodies to remove, and whether it had any.
 pub(super) struct Freed<C: GroupTypes> {
     at: InstantOf<C>,
     any: bool,
@@ -31,8 +31,8 @@ impl<C: GroupTypes> Default for Freed<C> {
 }
 
 impl<C: GroupTypes> Replica<C> {
-    /// Removes some of the bodies that entries up to `upto` gave up, if the last look for them was so long ago or found any. On a
-    /// shelf that `fills_up`, the disk gets their room back at once.
+    /// Removes some of the bodies freed by entries up to `upto`, if the last check found any or is `pause_ms` old. If the shelf
+    /// `fills_up`, their disk space is reclaimed immediately.
     pub(crate) async fn free_bodies(&self, upto: LogIndex, pause_ms: u64, fills_up: bool) {
         let pause = Duration::from_millis(pause_ms);
         let is_due = |freed: &Freed<C>| freed.any || freed.at.elapsed() >= pause;
@@ -52,27 +52,27 @@ impl<C: GroupTypes> Replica<C> {
             _ if !has_some => {
                 if before.any && fills_up {
                     let of_call = shelf.clone();
-                    // What another replica had done a moment ago may have been before these were gone.
+                    // A reclaim that another replica has just run may predate the removal of these bodies.
                     let is_too_soon = shelf.run_io(move || of_call.reclaim()).await.is_ok_and(|done| !done);
                     self.freed().any = is_too_soon;
                 }
             }
-            // One purge removes only so many.
+            // One purge removes a limited number of bodies.
             Some((index, marker)) if index >= upto => {
-                // What it leaves, the next look finds again.
+                // The next check finds any that remain.
                 let _ = durably(&store, |done| store.purge(index, marker, done)).await;
             }
             _ => self.purge(upto.0).await,
         }
     }
 
-    /// About how many bytes the log has of those that came since the start.
+    /// The approximate bytes in the log that were appended since the start.
     pub(crate) fn log_grown(&self) -> u64 {
         self.grown.load(Ordering::Relaxed)
     }
 
-    /// Whether it is sending a snapshot. If so, the growth of its log counts from now: the receiver then has as long to catch up
-    /// as a follower that was away.
+    /// Whether it is sending a snapshot. If so, resets the log growth counter, which gives the receiver as long to catch up as an
+    /// unavailable follower.
     pub(crate) fn keeps_log_for_transfer(&self) -> bool {
         let is_sending = self.machine().transfers().any();
         if is_sending {
@@ -85,7 +85,7 @@ impl<C: GroupTypes> Replica<C> {
         self.freed.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Lets the log go up to `upto`, which must be applied.
+    /// Purges the log up to `upto`, which must be applied.
     pub(crate) async fn purge(&self, upto: u64) {
         let (metrics, grown) = (self.metrics(), self.log_grown());
         let (purged, applied) = (index_of(&metrics.purged), index_of(&metrics.last_applied));
@@ -96,8 +96,8 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Lets go of the entries that the group was founded with, if the log still has them. So a replica that begins with nothing
-    /// gets a snapshot, whoever leads: that goes at the pace of transfers, and a log does not.
+    /// Purges the group's bootstrap entries if the log still has them. An empty replica then gets a snapshot from any leader.
+    /// Snapshots are throttled and log replication is not.
     pub(crate) async fn forget_founding(&self) {
         let metrics = self.metrics();
         if metrics.purged.is_none() && index_of(&metrics.last_applied) >= FOUNDING {
@@ -106,8 +106,8 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     async fn let_go(&self, upto: u64) -> bool {
-        // openraft purges up to its last snapshot; ours is a view of the applied state, made in no time. A replica that
-        // is stopping has no log to care for.
+        // openraft purges only up to its last snapshot. Ours is a view of the applied state and is cheap to build. The trigger
+        // fails on a stopping replica, which needs no purge.
         if self.raft.trigger().snapshot().await.is_err() {
             return false;
         }
@@ -119,7 +119,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 }
 
-/// How many of the bytes of a log go with a purge, if its entries are of one size. What stays still counts towards the bounds.
+/// Estimates the bytes that a purge removes, assuming entries of equal size. The remainder still counts towards the limits.
 fn share_gone(bytes: u64, log: Range<u64>, upto: u64) -> u64 {
     let [gone, all] = [upto, log.end.max(upto)].map(|end| u128::from(end.saturating_sub(log.start)));
     u64::try_from(u128::from(bytes) * gone / all.max(1)).unwrap_or(bytes)

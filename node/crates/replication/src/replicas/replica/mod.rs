@@ -2,16 +2,16 @@
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | openraft's core and the [`Machine`] | entries, votes, commands | everybody, by openraft's metrics |
-//! | when a leader was heard, and what it said to be committed (`following.rs`) | requests of the leader, replies to this node | readers that wait; the election timer |
+//! | openraft's core and the [`Machine`] | entries, votes, commands | all callers, through openraft's metrics |
+//! | the last contact with the leader, and its commit index (`following.rs`) | requests of the leader, replies to this node | readers that wait; the election timer |
 //! | how far the log has grown, and when bodies were removed (`log.rs`) | appends, purges | `retention.rs` |
-//! | whether the group rests (`rest.rs`) | beats, roll calls, writes | the next beat or write |
+//! | whether the group is quiescent (`rest.rs`) | beats, roll calls, writes | the next beat or write |
 //! | the entry at which the members are compared | the leader's comparison | the next one |
 //!
 //! Invariants
 //! - A restarted leader has to win an election (`enable_leader_restore` is off): entries may have been committed on two
 //!   followers before its own disk had them.
-//! - A proposal that openraft refused before appending it is the only one that is reported as not taken.
+//! - A proposal is reported as not accepted only if openraft refused it before appending it.
 //! - Stopping waits for a disk that hangs only until its shelf has failed (DESIGN D11).
 
 mod answers;
@@ -61,9 +61,9 @@ fn config(group: GroupId) -> Config {
         election_timeout_max: ELECTION_TIMEOUT_MS_MAX,
         max_payload_entries: REPLICATE_ENTRIES_MAX,
         install_snapshot_timeout: SNAPSHOT_STEP_MS,
-        // State is durable with the log, so a snapshot is a view: it is made when the log is to be purged.
+        // The state is as durable as the log, so a snapshot is just a view, built before a purge.
         snapshot_policy: SnapshotPolicy::Never,
-        // Nor does making one purge anything: `retention` says how far.
+        // Building a snapshot purges nothing. `retention` decides that.
         max_in_snapshot_log_to_keep: u64::MAX,
         enable_pre_vote: Some(true),
         enable_leader_restore: Some(false),
@@ -72,7 +72,7 @@ fn config(group: GroupId) -> Config {
     }
 }
 
-/// What is known of a replica at one moment.
+/// The status of a replica at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaStatus {
     /// The replica.
@@ -83,7 +83,7 @@ pub struct ReplicaStatus {
     pub leads: bool,
     /// Whether it has a vote.
     pub votes: bool,
-    /// Who leads, as far as it knows.
+    /// The leader, as far as it knows.
     pub leader: Option<ReplicaId>,
     /// Its Raft term.
     pub term: u64,
@@ -101,31 +101,31 @@ pub struct ReplicaStatus {
     pub stopped: Option<String>,
 }
 
-/// A proposal's fate, as far as the leader knows it.
+/// The result of a proposal, as far as the leader knows it.
 pub(crate) enum Proposed {
-    /// With the entry, which is committed.
+    /// Applied, with the id of the committed entry.
     Applied(RequestOutcome, LogId),
     /// Never appended.
     NotLeader(Option<ReplicaPlace>),
     /// Never appended.
     Busy(String),
-    /// Appended perhaps.
+    /// Possibly appended.
     Unsettled(String),
 }
 
-/// Members of a group, each with its place and where it votes.
+/// The members of a group, each with its location and the configurations in which it votes.
 pub(crate) type Roster = Vec<(ReplicaId, ReplicaPlace, Votes)>;
 
-/// What a replica needs of its node.
+/// The services that a replica needs from its node.
 pub(super) struct Surroundings {
-    /// Where missing and damaged blobs come from.
+    /// The source of missing and damaged blobs.
     pub(super) blobs: Arc<dyn BlobSource>,
     pub(super) transport: Arc<dyn ReplicaTransport>,
-    /// Where it is noted what other replicas promise.
+    /// Records other replicas' acknowledgements.
     pub(super) seen: Arc<SeenTable>,
 }
 
-/// See the module.
+/// A running replica: an openraft instance and its state machine.
 pub(crate) struct Replica<C: GroupTypes> {
     raft: Raft<C, Machine>,
     machine: Machine,
@@ -134,7 +134,7 @@ pub(crate) struct Replica<C: GroupTypes> {
     freed: Mutex<Freed<C>>,
     /// The entry at which the members of its group are being compared, and which members these are.
     comparing: Mutex<Option<(LogIndex, Roster)>>,
-    /// When a leader was heard last, and accepted.
+    /// When a leader's message was last accepted.
     heard: Mutex<Option<InstantOf<C>>>,
     committed: Mutex<Heard>,
     rest: Mutex<Rest>,
@@ -188,7 +188,7 @@ impl<C: GroupTypes> Replica<C> {
         &self.machine
     }
 
-    /// How far its group is with comparing its members, if this replica leads that.
+    /// The running comparison of the group's members, if this replica leads one.
     pub(crate) fn comparing(&self) -> MutexGuard<'_, Option<(LogIndex, Roster)>> {
         self.comparing.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -197,7 +197,7 @@ impl<C: GroupTypes> Replica<C> {
         self.machine.feeds()
     }
 
-    /// Gives a group its first members. Again, it changes nothing.
+    /// Sets a group's initial members. Idempotent.
     pub(crate) async fn initialize(&self, voters: Vec<(ReplicaId, ReplicaPlace)>) -> Result<(), String> {
         if self.raft.is_initialized().await.map_err(|error| error.to_string())? {
             return Ok(());
@@ -231,7 +231,7 @@ impl<C: GroupTypes> Replica<C> {
         changed.map(drop).map_err(|error| error.to_string())
     }
 
-    /// Proposes an entry at which every replica takes a digest of its state, and returns where it stands.
+    /// Proposes an entry at which every replica computes a digest of its state, and returns its index.
     pub(crate) async fn append_check(&self, command: LogCommand) -> Result<LogIndex, String> {
         self.wake().await;
         let written = self.raft.client_write(command).await;
@@ -241,7 +241,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     fn metrics(&self) -> RaftMetrics<C> {
-        // Cloned at once: a borrowed one would hold up openraft's core.
+        // Clone immediately, because a borrow would block openraft's core.
         self.raft.metrics().borrow_watched().clone()
     }
 
@@ -250,7 +250,7 @@ impl<C: GroupTypes> Replica<C> {
         members_of(&self.membership())
     }
 
-    /// Whether it has ended without having been told to.
+    /// Whether it has stopped unexpectedly.
     pub(crate) fn has_stopped(&self) -> bool {
         self.raft.metrics().borrow_watched().running_state.is_err()
     }
@@ -270,7 +270,7 @@ impl<C: GroupTypes> Replica<C> {
             leader: metrics.current_leader,
             term: metrics.current_term,
             last_index: metrics.last_log_index.unwrap_or(0),
-            // The first ends with what has arrived here, the second begins with the leader's first word.
+            // `local_committed` is capped at the local log, and `cluster_committed` is unknown until the leader's first message.
             committed_index: index_of(&metrics.local_committed.max(metrics.cluster_committed)),
             applied_index: index_of(&metrics.last_applied),
             members: members_of(&metrics.membership_config),
@@ -295,8 +295,8 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// The record of a blob, unless its entry is not applied yet: another leader's may stand there until then, with another blob.
-    /// Blocks on the disk.
+    /// Reads a blob record, or returns `None` if its entry is not applied yet. Until then the entry may be another leader's, with
+    /// a different blob. Blocks on the disk.
     pub(crate) fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
         self.machine.store().shelf().bulk().note_user();
         match self.has_applied(index) {
@@ -305,8 +305,8 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Puts another replica's record of a blob in the place of what was read here. It happens by itself; a shelf that cannot
-    /// write it fails, and says so. A blob that is purged at this very moment may stay behind, for nobody to read.
+    /// Replaces the local blob with another replica's record, in the background. A shelf that cannot write it fails and reports
+    /// that. A blob that is purged concurrently may be left behind, unreferenced.
     pub(crate) fn mend_blob(&self, index: LogIndex, record: Bytes) {
         let store = self.machine.store().clone();
         let shelf = store.shelf().clone();
@@ -315,7 +315,7 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Ends the instance. Its last calls into the shelf may still be running.
     pub(crate) async fn stop(&self) {
-        // The join handle of a core that panicked says so; it is stopped all the same.
+        // This fails if the core panicked, in which case it is stopped anyway.
         let _ = self.raft.shutdown().await;
     }
 }

@@ -1,6 +1,6 @@
-//! What a leader has to know before somebody reads what its group has acknowledged (ReadIndex, DESIGN D6): that nobody else led
-//! when the question came up. Heartbeats ask a majority; but who asks mostly has replicas of the group itself, and their last
-//! votes say the same ([`is_confirmed`]): no question on top of the question.
+//! Linearizable reads (ReadIndex, DESIGN D6). A leader must confirm that no other replica led when the read was requested.
+//! Heartbeats do that by asking a majority. The requesting node usually has replicas of the group, though, and their last votes
+//! prove the same ([`is_confirmed`]) without another round trip.
 
 use mail_model::{ReplicaId, is_majority};
 use openraft::async_runtime::WatchReceiver;
@@ -13,11 +13,11 @@ use crate::record::LogIdRow;
 use crate::rpc::ReplyRow;
 use crate::types::{GroupTypes, LogId, Membership, ReplicaPlace, Vote, votes_of};
 
-/// Whether `votes`, the last ones of replicas at some moment, show that no other leader had acknowledged anything by then
-/// that the leader elected by `vote` does not know to be committed.
+/// Whether `votes`, the replicas' last votes at some moment, prove that the leader elected by `vote` knows everything
+/// acknowledged by then to be committed.
 ///
-/// Another leader needs the votes of a majority. One of these here, or this leader itself, would be among them, and would
-/// have a later vote. What earlier leaders acknowledged comes before the first entry of this one, which is `committed`.
+/// Another leader needs the votes of a majority. That would include one of these replicas or this leader, which would then have a
+/// later vote. Entries acknowledged by earlier leaders precede this leader's first entry, which is `committed`.
 fn is_confirmed(vote: &Vote, committed: &LogId, membership: &Membership, votes: &[(ReplicaId, Vote)]) -> bool {
     let leader = vote.leader_id.node_id;
     let follows = |voter: &ReplicaId| *voter == leader || votes.contains(&(*voter, *vote));
@@ -27,10 +27,11 @@ fn is_confirmed(vote: &Vote, committed: &LogId, membership: &Membership, votes: 
     vote.committed && committed.leader_id == vote.leader_id && is_majority(members)
 }
 
-/// Whether the leader elected by `vote` has applied all that its group has acknowledged: nobody else has a vote, so that only it
-/// acknowledges, after it has applied; and it has come to an entry of its own, before which those of earlier leaders are.
+/// Whether the leader elected by `vote` has applied everything that its group has acknowledged. That holds if it is the only
+/// voter, and so alone acknowledges entries after applying them, and it has applied an entry of its own, which follows those of
+/// earlier leaders.
 ///
-/// All this may be a little old. Others that have got votes since need its own to lead, which `last_vote` would show.
+/// The inputs may be slightly stale. Voters added since then need this replica's vote to lead, which `last_vote` would show.
 fn is_alone(vote: &Vote, last_vote: Option<Vote>, applied: Option<&LogId>, membership: &Membership) -> bool {
     let leader = vote.leader_id;
     membership.voter_ids().eq([leader.node_id])
@@ -39,13 +40,13 @@ fn is_alone(vote: &Vote, last_vote: Option<Vote>, applied: Option<&LogId>, membe
 }
 
 impl<C: GroupTypes> Replica<C> {
-    /// ReadIndex. `votes` are the last ones of replicas at a time after the question was asked. `Err` with the leader to
-    /// ask instead, if one is known.
+    /// ReadIndex. `votes` are replicas' last votes, read after the read was requested. `Err` has the leader to ask instead, if
+    /// one is known.
     pub(crate) async fn read_index(
         &self,
         votes: Vec<(ReplicaId, Vote)>,
     ) -> Result<ReplyRow, Result<Option<ReplicaPlace>, String>> {
-        // A shared exchange may have failed because this leader hangs. Only missing heartbeats make its followers campaign.
+        // A shared exchange may have failed because this leader is stuck. Only missing heartbeats make its followers campaign.
         self.end_rest();
         if let Some(committed) = self.confirm(votes).await {
             return Ok(ReplyRow::At {
@@ -56,7 +57,7 @@ impl<C: GroupTypes> Replica<C> {
         match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
             Ok(linearizer) => Ok(ReplyRow::At {
                 index: linearizer.read_log_id().index(),
-                // It may be the leader's first entry, of which it does not know that yet.
+                // It may be the leader's first entry, which is not yet known to be committed.
                 committed: None,
             }),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => Err(Ok(forward.leader_node)),
@@ -64,7 +65,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// What is committed, if this replica leads and `votes` prove it: see [`is_confirmed`].
+    /// The committed log id, if this replica leads and `votes` prove it. See [`is_confirmed`].
     pub(crate) async fn confirm(&self, votes: Vec<(ReplicaId, Vote)>) -> Option<LogId> {
         if votes.iter().all(|(voter, _)| *voter == self.id()) {
             return None;
@@ -78,7 +79,7 @@ impl<C: GroupTypes> Replica<C> {
         confirmed.await.ok()?
     }
 
-    /// How far the group has acknowledged anything, if that needs no question: see [`is_alone`].
+    /// The group's acknowledged index, if it is known without asking other replicas. See [`is_alone`].
     pub(crate) fn acknowledged_alone(&self) -> Option<Token> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();

@@ -1,17 +1,17 @@
-//! A quiet group rests: its leader sends no heartbeats, and openraft runs at none of its replicas. The leader's node calls the
-//! roll instead, with one frame for all such groups (`heartbeats.rs`).
+//! An idle group becomes quiescent (it "rests"): its leader sends no heartbeats, and openraft's timers stop on all its replicas.
+//! The leader's node sends one roll call frame for all such groups instead (`heartbeats.rs`).
 //!
 //! | state of the leader | at each beat | left by |
 //! |---|---|---|
 //! | awake | heartbeats | [`REST_AFTER_BEATS`] beats at which all members had the whole log, if a majority still answers |
-//! | resting | roll call | a proposal, a hand-over, a read that asks by itself, a member that is absent, or [`REST_BEATS_MAX`] beats |
+//! | resting | roll call | a proposal, a leadership transfer, an unshared read, an absent member, or [`REST_BEATS_MAX`] beats |
 //!
 //! Invariants
-//! - Rest touches timers only. It confirms no read and commits nothing.
-//! - A follower is present only if it holds the leader's vote and has applied the whole log. So heartbeats start again as soon
-//!   as any member needs one, or might campaign.
+//! - Quiescence affects only timers. It confirms no read and commits nothing.
+//! - A follower is present only if it holds the leader's vote and has applied the whole log. Heartbeats therefore resume as soon
+//!   as any member needs one or might campaign.
 //! - A follower that misses the roll call waits as long as one that misses heartbeats.
-//! - openraft refuses writes when no majority has answered for two seconds. So every write wakes the group first.
+//! - openraft refuses writes when no majority has answered for two seconds, so every write wakes the group first.
 
 use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
@@ -27,23 +27,23 @@ use crate::limits::{
 };
 use crate::types::{GroupTypes, LogId, Vote};
 
-/// See the module.
+/// The quiescence state of a replica.
 #[derive(Default)]
 pub(super) struct Rest {
-    /// Of a leader: the end of the log, if all members had it at the last beat.
+    /// On a leader: the end of the log, if all members had it at the last beat.
     settled: Option<LogId>,
-    /// For how many beats that has been so.
+    /// The number of beats for which that has held.
     beats: u32,
-    /// For how many more beats a write has to wake the group.
+    /// The number of further beats during which a write must wake the group.
     drowsy: u8,
-    /// Of a follower: the leader, if its last word was a roll call.
+    /// On a follower: the leader, if its last message was a roll call.
     pub(super) called_by: Option<Vote>,
-    /// Of a follower: the last leader whose lease a transfer has ended.
+    /// On a follower: the last leader whose lease was ended by a transfer.
     pub(super) transferred: Option<Vote>,
 }
 
 impl Rest {
-    /// Counts a beat of the leader. Returns the end of the log if the group rests.
+    /// Counts a leader's beat. Returns the end of the log if the group is quiescent.
     fn beat(&mut self, settled: Option<LogId>, is_followed: bool) -> Option<LogId> {
         self.beats += 1;
         let has_changed = std::mem::replace(&mut self.settled, settled) != settled;
@@ -51,7 +51,7 @@ impl Rest {
             self.beats = 0;
         }
         let rests_at = settled.filter(|_| self.beats >= REST_AFTER_BEATS);
-        // The first heartbeat after a rest has its answer by the second one.
+        // The first heartbeat after quiescence is answered by the time of the second.
         self.drowsy = rests_at.map_or(self.drowsy.saturating_sub(1), |_| 2);
         rests_at
     }
@@ -62,7 +62,7 @@ impl<C: GroupTypes> Replica<C> {
         self.rest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Counts a beat of this leader. Returns its last entry if the group rests.
+    /// Counts a beat of this leader. Returns its last entry if the group is quiescent.
     pub(super) fn rests_at(&self) -> Option<LogId> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -77,12 +77,12 @@ impl<C: GroupTypes> Replica<C> {
         self.rest().beat(settled, is_followed)
     }
 
-    /// Has heartbeats start again with the next beat.
+    /// Resumes heartbeats at the next beat.
     pub(crate) fn end_rest(&self) {
         self.rest().beats = 0;
     }
 
-    /// Ends the rest, and waits a moment for a majority to answer. If none does, openraft refuses the write that follows.
+    /// Ends quiescence and waits briefly for a majority to answer. Without one, openraft refuses the following write.
     pub(super) async fn wake(&self) {
         self.end_rest();
         if self.rest().drowsy == 0 {
@@ -108,7 +108,8 @@ impl<C: GroupTypes> Replica<C> {
         is_present
     }
 
-    /// Whether this follower has to wait before it campaigns. openraft would not: its timer began with the last heartbeat.
+    /// Whether this follower must wait before it campaigns. openraft would not wait, because its timer started at the last
+    /// heartbeat.
     pub(super) fn awaits_roll_call(&self) -> bool {
         let Rest {
             called_by, transferred, ..

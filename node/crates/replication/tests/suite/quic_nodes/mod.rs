@@ -1,4 +1,4 @@
-//! Nodes for tests of the transport: certificates, a handler that does as it is told, and peers that break the rules.
+//! Nodes for transport tests: certificates, a scripted handler, and peers that violate the protocol.
 
 use std::collections::HashSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -20,17 +20,17 @@ use rustls::{RootCertStore, version::TLS13};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
 
-/// The deadline of calls that must not end by it.
+/// The timeout for calls that must not time out.
 pub(crate) const LONG: Duration = Duration::from_secs(40);
 
-/// Of nodes that wait for nobody in vain. A machine that stands still for seconds ends no connection then.
+/// Long timeouts for nodes whose peers always answer. A machine that stalls for seconds then loses no connection.
 pub(crate) const PATIENT: Waits = Waits {
     dial: Duration::from_secs(30),
     handshake: Duration::from_secs(30),
     idle: Duration::from_secs(30),
 };
 
-/// Of nodes that call where nobody answers.
+/// Timeouts for nodes that dial an address that does not answer.
 pub(crate) const SHORT_DIAL: Waits = Waits {
     dial: Duration::from_secs(5),
     ..PATIENT
@@ -107,7 +107,7 @@ impl Authority {
         Arc::new(roots)
     }
 
-    /// TLS of a node that lets in whom this CA has signed.
+    /// A server TLS configuration that accepts clients signed by this CA.
     fn server(&self, credentials: &Credentials) -> rustls::ServerConfig {
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(self.roots(), provider.clone())
@@ -121,7 +121,7 @@ impl Authority {
             .expect("a key that fits")
     }
 
-    /// TLS of a node that calls whom this CA has signed.
+    /// A client TLS configuration that trusts servers signed by this CA.
     fn client(&self, credentials: &Credentials) -> rustls::ClientConfig {
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         rustls::ClientConfig::builder_with_provider(provider)
@@ -160,14 +160,14 @@ impl Handler for Scripted {
             let _running = running;
             self.arrived.send_modify(|count| *count += 1);
             match request.first() {
-                // Who am I?
+                // Reply with the caller's id.
                 Some(b'w') => Bytes::copy_from_slice(&from.0),
                 // Stop until released.
                 Some(b's') => {
                     self.releases.acquire().await.expect("never closed").forget();
                     request
                 }
-                // Take down the number that follows.
+                // Record the number that follows.
                 Some(b'n') => {
                     let number: [u8; 4] = request[1..5].try_into().expect("a number");
                     self.seen.lock().expect("no panic").insert(u32::from_be_bytes(number));
@@ -201,7 +201,7 @@ impl Node {
         Self::at(ANY_PORT, number, &ca.credentials(&[number]), (ca, ca), waits).expect("a free port")
     }
 
-    /// A node that calls whom `calls` has signed and lets in whom `lets_in` has signed.
+    /// A node that trusts servers signed by `calls` and accepts clients signed by `lets_in`.
     pub(crate) fn with(number: u8, credentials: Credentials, calls: &Authority, lets_in: &Authority) -> Self {
         Self::at(ANY_PORT, number, &credentials, (calls, lets_in), PATIENT).expect("a free port")
     }
@@ -279,7 +279,7 @@ impl Node {
     }
 }
 
-/// A node with a runtime of its own, so that it can be killed: its packets stop, and no farewell is said.
+/// A node with its own runtime, so that it can be killed: its packets stop without a graceful close.
 pub(crate) struct Apart {
     pub(crate) node: Node,
     runtime: tokio::runtime::Runtime,
@@ -300,10 +300,10 @@ impl Apart {
         Self { node, runtime }
     }
 
-    /// Ends when the port is free again.
+    /// Returns once the port is free again.
     pub(crate) async fn kill(self) {
         let Self { node, runtime } = self;
-        // Tasks first: a transport that is dropped while its tasks live says farewell.
+        // Stop the tasks first. A transport that is dropped while they run closes gracefully.
         tokio::task::spawn_blocking(move || runtime.shutdown_timeout(LONG))
             .await
             .expect("no panic");
@@ -317,7 +317,7 @@ fn raw_config(ca: &Authority, number: u8, protocol: &[u8]) -> quinn::ClientConfi
     quinn::ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).expect("TLS 1.3")))
 }
 
-/// A connection that is certified as `number` and bound to none of the transport's rules. Greeted.
+/// A raw connection with the certificate of node `number` that ignores the transport's rules. It has read the greeting.
 pub(crate) async fn try_raw_client(
     ca: &Authority,
     number: u8,
@@ -356,7 +356,7 @@ pub(crate) fn raw_server(ca: &Authority, number: u8, protocol: &[u8], reply: Vec
     (endpoint, address)
 }
 
-/// Begins handshakes with `to` from an address of no node, and finishes none, until `to` has no room for more.
+/// Starts handshakes with `to` from a non-node address and never finishes them, until `to` accepts no more.
 pub(crate) async fn stall_handshakes(ca: &Authority, to: &Node) {
     const RETRY_PACKET: u8 = 0b1011_0000;
     let relay = tokio::net::UdpSocket::bind("127.0.0.77:0").await.expect("a port");
@@ -366,7 +366,7 @@ pub(crate) async fn stall_handshakes(ca: &Authority, to: &Node) {
     let connect = |_| endpoint.connect_with(config.clone(), relay.local_addr().expect("bound"), &name);
     let _attempts: Vec<_> = (0..2 * HANDSHAKES_MAX).map(connect).collect();
     let mut packet = vec![0; 2_000];
-    // The caller proves its address, and hears nothing else.
+    // The caller validates its address and receives nothing else.
     let forward = async {
         loop {
             let (len, from) = relay.recv_from(&mut packet).await.expect("a packet");
