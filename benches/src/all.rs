@@ -1,5 +1,5 @@
-//! `bench all`: every goal with its floor, one part after the other. Each part runs in a process of its own, so that none
-//! inherits what another one has left in memory.
+//! `bench all`: runs the benchmark for every performance goal, and its floor. Each part runs in its own process, so that none
+//! inherits the memory state of another.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -12,7 +12,7 @@ use clap::CommandFactory;
 use crate::cpu;
 use crate::server::Build;
 
-/// Each part with the options that narrow it to what the goals ask. Those that say most come first.
+/// Each part, with the options that restrict it to the goals. The most informative parts come first.
 const ROWS: &[&str] = &[
     "shelf --rounds 3",
     "delivery --size 4096 --connections 64 --rounds 5",
@@ -33,7 +33,7 @@ const ROWS: &[&str] = &[
 /// Parts that have no goal, and so need no floor.
 const WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
 
-/// Whether a part takes an option.
+/// Whether a part accepts an option.
 fn takes(part: &str, option: &str) -> bool {
     let bench = crate::Arguments::command();
     let mut options = bench
@@ -43,7 +43,8 @@ fn takes(part: &str, option: &str) -> bool {
     options.any(|known| known.get_id() == option)
 }
 
-/// The arguments of each part, its name first. Beside a second build there are no floors, and only parts that compare builds.
+/// Returns the arguments of each part, name first. A comparison with a second build skips the floors and the parts that cannot
+/// compare builds.
 fn parts(second: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
     ROWS.iter().filter_map(move |row| {
         let part = row.split(' ').next()?;
@@ -67,7 +68,7 @@ pub(crate) fn run(dir: &Path, second: Option<&Build>) -> anyhow::Result<()> {
         let status = Command::new(&own).arg("--dir").arg(dir).args(&arguments).status();
         let status = status.with_context(|| format!("run {}", own.display()))?;
         eprintln!("bench {row}: {:.0} s", begun.elapsed().as_secs_f64());
-        // What the others find is worth having all the same.
+        // Continue after a failure: the results of the other parts are still useful.
         if !status.success() {
             failed.push(row);
         }

@@ -1,5 +1,5 @@
-//! `bench append`: how many messages a second one client brings in with APPEND: one after the other, several sent at
-//! once, and several in one command (MULTIAPPEND, RFC 3502).
+//! `bench append`: APPEND throughput of one client: sequential, pipelined, and with several messages in one command (MULTIAPPEND,
+//! RFC 3502).
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -19,7 +19,7 @@ pub(crate) struct Options {
     turns: turns::TurnOptions,
 }
 
-/// A way to bring messages in.
+/// How the client sends its messages.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Way {
     Single,

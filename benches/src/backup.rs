@@ -1,8 +1,8 @@
-//! `bench backup`: the first and the second backup of three nodes while mail comes in, beside restic on a Maildir of the same
+//! `bench backup`: the first and second backup of three nodes under delivery load, compared with restic on a Maildir of the same
 //! messages.
 //!
-//! Both begin with nothing of the mail in memory, and write to a directory on the same disk. The same clients deliver to the cluster
-//! during both, so their waits show what each backup takes from the machine. Between the backups one message in a hundred is added.
+//! Both start with a cold page cache and write to a directory on the same disk. The same clients deliver to the cluster during
+//! both, so their latency shows the load that each backup puts on the machine. Between the backups, 1% more messages are added.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -32,11 +32,11 @@ use crate::{disk, imap};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
-    /// Messages of all accounts together
+    /// Total number of messages in all accounts
     #[arg(long, default_value_t = 1_000_000,
           value_parser = RangedU64ValueParser::<u64>::new().range(100..=RESTART_MESSAGES_MAX))]
     messages: u64,
-    /// Where the ports of the cluster start; 7,000 above it are used
+    /// Base port of the cluster; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
@@ -152,7 +152,7 @@ impl Mail {
         Ok(load.waits)
     }
 
-    /// Delivers so many more, and gives the Maildir as many as the cluster has.
+    /// Delivers `messages` more messages, and fills the Maildir up to the cluster's count.
     fn add(&mut self, server: &Server, messages: u64) -> anyhow::Result<()> {
         let wanted = self.acknowledged + messages;
         while self.acknowledged < wanted {
@@ -171,7 +171,7 @@ impl Mail {
         Ok(())
     }
 
-    /// Delivers at a steady rate while `work` runs. Returns how long that took, and the p99 wait in milliseconds.
+    /// Delivers at a steady rate while `work` runs. Returns the duration of `work` and the p99 latency in milliseconds.
     fn watch(&mut self, server: &Server, work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<(Duration, f64)> {
         let (ends, addresses) = (AtomicBool::new(false), server.lmtp.clone());
         thread::scope(|scope| {
@@ -193,7 +193,7 @@ impl Mail {
     }
 }
 
-/// The lengths of all files below a directory. A file may go meanwhile.
+/// Returns the total size of the files below a directory. Tolerates files that are deleted during the scan.
 fn octets_below(dir: &Path) -> anyhow::Result<u64> {
     let mut octets = 0;
     for entry in fs::read_dir(dir).with_context(|| format!("list {}", dir.display()))? {

@@ -10,19 +10,19 @@ use nix::sys::time::TimeVal;
 use nix::time::{clock_getcpuclockid, clock_gettime};
 use nix::unistd::Pid;
 
-/// Ticks per second in what Linux tells about CPU time, whatever the kernel counts with.
+/// Linux reports CPU time in this many ticks per second, regardless of the kernel's internal tick rate.
 const TICKS_PER_SECOND: u64 = 100;
 
 /// One line of `/proc/PID/stat`.
 #[derive(Debug, PartialEq, Eq)]
 struct Process {
     parent: u32,
-    /// Of children that have ended and were waited for.
+    /// CPU time of children that have exited and been reaped.
     ended_ticks: u64,
 }
 
-/// CPU time that these processes and all that they started have used, those included that have ended and were waited
-/// for by one of them. It only grows as long as the roots live, but for the last ticks of a process that ends.
+/// Returns the CPU time of these processes and their descendants, including reaped ones. It is monotonic while the roots live,
+/// except for the last ticks of a process that exits.
 pub(crate) fn of_trees(roots: &[u32]) -> anyhow::Result<Duration> {
     let processes = trees(roots)?;
     let used = processes.iter();
@@ -31,7 +31,7 @@ pub(crate) fn of_trees(roots: &[u32]) -> anyhow::Result<Duration> {
         .sum())
 }
 
-/// Numbers of these processes and all that they started.
+/// Returns the PIDs of these processes and their descendants.
 pub(crate) fn tree(roots: &[u32]) -> anyhow::Result<Vec<u32>> {
     Ok(trees(roots)?.into_keys().collect())
 }
@@ -42,7 +42,7 @@ fn trees(roots: &[u32]) -> anyhow::Result<BTreeMap<u32, Process>> {
         let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse::<u32>().ok()) else {
             continue;
         };
-        // It may have ended since.
+        // The process may have exited.
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok();
         if let Some(process) = stat.as_deref().and_then(parse_stat) {
             processes.insert(pid, process);
@@ -59,15 +59,14 @@ fn trees(roots: &[u32]) -> anyhow::Result<BTreeMap<u32, Process>> {
     Ok(found)
 }
 
-/// What a process itself has used, to the microsecond, which ticks of 10 ms are too coarse for. Nothing when it has
-/// ended since.
+/// Returns a process's own CPU time with microsecond resolution; 10 ms ticks are too coarse. Returns zero if it has exited.
 fn of_process(pid: u32) -> Duration {
     let pid = Pid::from_raw(i32::try_from(pid).unwrap_or(i32::MAX));
     let clock = clock_getcpuclockid(pid).and_then(clock_gettime);
     clock.map_or(Duration::ZERO, Duration::from)
 }
 
-/// Fields as in proc_pid_stat(5). The name in parentheses may hold anything, so fields count from behind it.
+/// Parses the fields of proc_pid_stat(5). The name in parentheses may contain any character, so fields are counted from its end.
 fn parse_stat(line: &str) -> Option<Process> {
     let (_, fields) = line.rsplit_once(") ")?;
     let fields: Vec<&str> = fields.split_whitespace().collect();
@@ -89,7 +88,7 @@ pub(crate) fn of_self() -> anyhow::Result<Duration> {
     Ok(duration(usage.user_time()) + duration(usage.system_time()))
 }
 
-/// CPU time that all cores together were busy since the machine started, time that the hypervisor took included.
+/// Returns the total busy time of all cores since boot, including steal time.
 pub(crate) fn of_machine() -> anyhow::Result<Duration> {
     let stat = fs::read_to_string("/proc/stat").context("read /proc/stat")?;
     busy_ticks(&stat)
@@ -157,7 +156,7 @@ mod tests {
         child.kill().unwrap();
         child.wait().unwrap();
         assert!(grew(with_child), "{own:?} became {with_child:?}");
-        // User and system time of what has ended come in whole ticks.
+        // The user and system time of exited processes are reported in whole ticks.
         let ticks = of_ticks(2);
         assert!(of_trees(&[std::process::id()]).unwrap() + ticks >= with_child);
     }

@@ -1,4 +1,4 @@
-//! `bench delivery`: how many messages a second are taken over LMTP for good.
+//! `bench delivery`: throughput of durable delivery over LMTP.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -1,5 +1,4 @@
-//! The disk: what it can do by itself, which is small appends, each synced before the next; and files that are on it and
-//! not in memory.
+//! Measures the disk's raw rate of small synced appends, and evicts files from the page cache.
 
 use std::fs::File;
 use std::io::{Read, Write};
@@ -18,7 +17,7 @@ fn is_in_memory(dir: &Path) -> anyhow::Result<bool> {
     Ok(found.filesystem_type() == TMPFS_MAGIC)
 }
 
-/// Refuses directories in memory.
+/// Rejects directories on an in-memory file system.
 pub(crate) fn ensure_disk(dir: &Path) -> anyhow::Result<()> {
     ensure!(
         !is_in_memory(dir)?,
@@ -43,7 +42,7 @@ pub(crate) fn synced_appends_per_second(dir: &Path) -> anyhow::Result<f64> {
     Ok(f64::from(appends) / started.elapsed().as_secs_f64())
 }
 
-/// Octets per second that the disk takes of one file written from end to end, synced at its end.
+/// Measures sequential write throughput in octets per second: one file, with one sync at the end.
 pub(crate) fn written_per_second(dir: &Path, octets: u64) -> anyhow::Result<f64> {
     let mut file: File = tempfile::tempfile_in(dir).context("make a file to measure the disk with")?;
     let bytes = vec![b'x'; 1 << 20];
@@ -58,16 +57,16 @@ pub(crate) fn written_per_second(dir: &Path, octets: u64) -> anyhow::Result<f64>
     Ok(written / started.elapsed().as_secs_f64())
 }
 
-/// Has the kernel forget the contents of all files below `dir`, so that they are read from the disk next time. Names and
-/// attributes of files may stay in memory. A floor's directory has no disk, and stays as it is.
+/// Evicts all files below `dir` from the page cache, so that the next read goes to the disk. Names and attributes may stay
+/// cached. Does nothing for a floor's directory, which has no disk.
 ///
 /// # Errors
-/// When a file cannot be read, or the largest one stays in memory all the same.
+/// When a file cannot be read, or the largest one remains cached.
 pub(crate) fn drop_from_memory(dir: &Path) -> anyhow::Result<()> {
     if is_in_memory(dir)? {
         return Ok(());
     }
-    // What is not on the disk yet stays.
+    // Dirty pages cannot be evicted.
     let top = File::open(dir).with_context(|| format!("open {}", dir.display()))?;
     nix::unistd::syncfs(&top).context("sync a file system")?;
     let (mut largest, mut left) = (None, vec![dir.to_owned()]);
@@ -95,7 +94,7 @@ fn forget(file: &File) -> anyhow::Result<()> {
     posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED).context("drop a file from memory")
 }
 
-/// Reads a bit of a file, and sees whether the disk had to be asked.
+/// Reads part of a file and checks that the read went to the disk.
 fn ensure_on_disk(path: &Path) -> anyhow::Result<()> {
     let mut file = File::open(path).with_context(|| format!("open {}", path.display()))?;
     let before = process_io::of(std::process::id())?.read_bytes;

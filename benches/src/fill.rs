@@ -1,4 +1,4 @@
-//! Mailboxes with many messages, made as fast as a server takes them; how fast is not measured here.
+//! Fills large mailboxes as fast as the server allows. The fill rate is not measured.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -11,7 +11,7 @@ use crate::limits::{FILL_BATCH, FILL_CLIENTS};
 use crate::message::{Kind, Stock};
 use crate::server::Server;
 
-/// What a mailbox is to hold: messages of one size, every other one with `\Seen`.
+/// The desired contents of a mailbox: messages of one size, every other one with `\Seen`.
 #[derive(Clone, Copy)]
 pub(crate) struct Mailbox {
     pub(crate) account: usize,
@@ -20,10 +20,10 @@ pub(crate) struct Mailbox {
     pub(crate) kind: Kind,
 }
 
-/// Puts the messages into the INBOX of the account, and sees that all are there.
+/// Stores the messages in the account's INBOX and verifies the count.
 ///
 /// # Errors
-/// When the server refuses one.
+/// When the server rejects a message.
 pub(crate) async fn fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
     let filling = try_fill(server, mailbox).await;
     filling.with_context(|| format!("fill a mailbox of {} with {} messages", server.name, mailbox.messages))
@@ -33,7 +33,7 @@ async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
     let mut first = Client::connect(server.imap[0], &How::Plain).await?;
     first.log_in(mailbox.account).await?;
     let is_multi = first.offers("MULTIAPPEND").await?;
-    // One lock on the mailbox for many messages, or many messages under way at once.
+    // Either take the mailbox lock once for many messages, or keep many messages in flight.
     let clients = if is_multi {
         1
     } else {

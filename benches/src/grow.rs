@@ -1,7 +1,7 @@
-//! `bench grow`: three nodes whose disks are nearly full get a fourth one, and rebalance while mail comes in. It prints the
-//! curve: replicas and fill of each shelf, and what clients wait.
+//! `bench grow`: adds a fourth node to three whose disks are nearly full, and rebalances under delivery load. Prints a time
+//! series: the replica count and disk usage of each shelf, and client latency.
 //!
-//! The run fails if `holdfast status` ends with anything but 0 once the new node is up, or the shelves do not become even.
+//! The run fails if `holdfast status` exits non-zero once the new node is up, or if the shelves do not become balanced.
 
 use std::fs;
 use std::path::Path;
@@ -28,12 +28,12 @@ pub(crate) struct Options {
     /// Size of each of the four disks
     #[arg(long, default_value_t = 2_048, value_parser = RangedU64ValueParser::<u64>::new().range(1_024..=16_384))]
     megabytes: u64,
-    /// Where the ports of the cluster start; 5,000 above it are used
+    /// Base port of the cluster; the 5,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
 
-/// The cluster, its disks and its clients. They end in this order.
+/// The cluster, its disks and its clients. They are dropped in this order.
 struct Site {
     server: Server,
     disks: Vec<SmallDisk>,
@@ -133,7 +133,7 @@ impl Site {
         Ok(site)
     }
 
-    /// Delivers at a steady rate for one row of the table. Returns the waits, in seconds.
+    /// Delivers at a steady rate for one row of the table. Returns the latencies in seconds.
     fn watch(&mut self) -> anyhow::Result<Vec<f64>> {
         let (started, mut waits) = (Instant::now(), Vec::new());
         while started.elapsed() < GROW_ROW_EVERY {
@@ -145,7 +145,7 @@ impl Site {
         Ok(waits)
     }
 
-    /// The complete replicas of each shelf.
+    /// Returns the number of complete replicas on each shelf.
     fn replicas(&self) -> anyhow::Result<Vec<u64>> {
         let plan = self.server.ask(&["plan", "show"])?;
         let mut shelves: Vec<&Value> = plan["shelves"].as_array().into_iter().flatten().collect();

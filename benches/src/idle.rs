@@ -1,8 +1,8 @@
-//! `bench idle`: what a session over TLS costs in memory while its client waits for news (IDLE, RFC 2177).
+//! `bench idle`: the memory cost of a TLS session in IDLE (RFC 2177).
 //!
-//! Sessions are spread over all accounts, each with a few messages in its INBOX, and come from several addresses. What is
-//! counted is what the processes of the server hold more than before; buffers of the kernel are not among it. At the end
-//! a message comes, and every session of its account has to be told.
+//! The sessions come from several addresses and are spread over all accounts, each with a few messages in its INBOX. The
+//! benchmark measures the memory growth of the server's processes, excluding kernel buffers. At the end it delivers a message,
+//! and every session of that account must be notified.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
@@ -32,7 +32,7 @@ use crate::turns::{self, Kind};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
-    /// Sessions at once, separated by commas
+    /// Numbers of concurrent sessions, separated by commas
     #[arg(long, value_delimiter = ',', default_values_t = IDLE_SESSIONS,
           value_parser = RangedU64ValueParser::<usize>::new().range(1..=IDLE_SESSIONS_MAX))]
     sessions: Vec<usize>,
@@ -40,7 +40,7 @@ pub(crate) struct Options {
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::Dovecot, Kind::OneNode])]
     servers: Vec<Kind>,
-    /// Where the ports of the clusters start; 7,000 above it are used
+    /// Base port of the clusters; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
@@ -53,15 +53,15 @@ struct Waiter {
     exists: u64,
 }
 
-/// What some sessions cost a server.
+/// The measured cost of a number of sessions on one server.
 struct Found {
     server: String,
     sessions: usize,
     before: Memory,
     after: Memory,
-    /// CPU seconds of the server per session until it waited.
+    /// Server CPU seconds per session until it entered IDLE.
     opening_cpu: f64,
-    /// Cores' worth of CPU while all of them wait.
+    /// CPU usage in cores while all sessions are idle.
     waiting_cores: f64,
 }
 
@@ -94,7 +94,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// A connection of the clients takes one, and so does its other end in servers that inherit the limit.
+/// Each connection uses one descriptor in the client, and one in the server, which inherits the limit.
 fn raise_descriptors() -> anyhow::Result<()> {
     let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).context("ask for the limit of file descriptors")?;
     if soft >= DESCRIPTORS {
@@ -105,7 +105,7 @@ fn raise_descriptors() -> anyhow::Result<()> {
 }
 
 fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Result<Found> {
-    // Some come and go first: what the server makes once and keeps is not theirs.
+    // Warm up with a few sessions, so that the server's one-time allocations are not counted.
     for client in runtime.block_on(open(server, IDLE_OPENERS * 4))? {
         runtime.block_on(leave(client))?;
     }
@@ -137,7 +137,7 @@ fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Resul
     Ok(found)
 }
 
-/// Opens sessions, several at a time, and returns once all of them wait. The account of session `n` is `n % ACCOUNTS + 1`.
+/// Opens sessions, several at a time, and returns once all are in IDLE. Session `n` uses account `n % ACCOUNTS + 1`.
 async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<Waiter>> {
     let (how, next) = (imap::tls(&server.trusted)?, Arc::new(AtomicUsize::new(0)));
     let mut tasks = JoinSet::new();
@@ -188,7 +188,7 @@ async fn leave(waiter: Waiter) -> anyhow::Result<()> {
     client.log_out().await
 }
 
-/// A message comes for the first account.
+/// Delivers a message to the first account.
 async fn tell(server: &Server, waiters: Vec<Waiter>) -> anyhow::Result<()> {
     let work = Work {
         connections: 1,
@@ -198,7 +198,7 @@ async fn tell(server: &Server, waiters: Vec<Waiter>) -> anyhow::Result<()> {
         messages_max: 1,
     };
     let started = Instant::now();
-    // Numbers choose accounts, and tell messages of one run apart.
+    // The message number selects the account and makes each message of a run unique.
     let number = Arc::new(AtomicU64::new((waiters.len() * ACCOUNTS) as u64));
     let load = lmtp::deliver(&server.lmtp, &work, &number).await?;
     ensure!(load.operations == 1, "{} messages were delivered", load.operations);

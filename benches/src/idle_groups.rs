@@ -1,4 +1,4 @@
-//! `bench idle-groups`: what many groups cost a node that nobody asks anything.
+//! `bench idle-groups`: the cost of many groups on an idle node.
 
 use std::path::Path;
 use std::thread::sleep;
@@ -19,26 +19,26 @@ pub(crate) struct Options {
     /// Mail groups
     #[arg(long, default_value_t = 256, value_parser = RangedU64ValueParser::<u16>::new().range(1..=1_024))]
     groups: u16,
-    /// Seconds of each look
+    /// Duration of each measurement in seconds
     #[arg(long, default_value_t = 20, value_parser = RangedU64ValueParser::<u64>::new().range(1..=SECONDS_MAX))]
     seconds: u64,
-    /// Where the ports of the clusters start; 7,000 above it are used
+    /// Base port of the clusters; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
     /// The servers, separated by commas
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
     servers: Vec<Kind>,
-    /// Also run each cluster with one group: the floor that no saving on groups can pass
+    /// Also run each cluster with one group, as the lower bound for the cost of groups
     #[arg(long)]
     floor: bool,
 }
 
 struct Found {
     server: String,
-    /// Seconds from the start until all groups were led.
+    /// Seconds from the start until every group had a leader.
     led_after: f64,
-    /// Per cent of a core, of each node.
+    /// CPU usage of each node, in per cent of a core.
     per_cent: Vec<f64>,
     rss: u64,
     others: f64,

@@ -1,12 +1,12 @@
-//! Every bound of the measurements, in one place, with the relations between them proved.
+//! All limits of the benchmarks, with assertions on the relations between them.
 
 use std::time::Duration;
 
-/// Size of the appends by which the disk itself is measured: a small message.
+/// Size of the appends that probe the disk: that of a small message.
 pub(crate) const PROBE_BYTES: usize = 4 << 10;
-/// What is read of a file to see whether it is in memory.
+/// Bytes read from a file to check whether it is cached.
 pub(crate) const CHECKED_BYTES: usize = 64 << 10;
-/// How long one look at the disk takes.
+/// Duration of one disk probe.
 pub(crate) const PROBE_FOR: Duration = Duration::from_millis(200);
 
 /// Connections of the delivery runs.
@@ -15,7 +15,7 @@ pub(crate) const CONNECTIONS: [usize; 3] = [1, 16, 64];
 pub(crate) const MESSAGE_BYTES: [usize; 2] = [4 << 10, 64 << 10];
 /// Accounts that mail is delivered to.
 pub(crate) const ACCOUNTS: usize = 100;
-/// Bodies of one size that differ; every message has a header of its own.
+/// Distinct bodies of each size. Every message has a unique header.
 pub(crate) const BODIES: usize = 64;
 /// Time that the filter of `screening` takes for a message.
 pub(crate) const FILTER_TAKES: Duration = Duration::from_millis(20);
@@ -24,27 +24,27 @@ pub(crate) const REPLY_LINE_BYTES_MAX: u64 = 4 << 10;
 
 /// Mail groups of a cluster: as many as a demo has.
 pub(crate) const GROUPS: u16 = 16;
-/// Ports from the start of one cluster to that of the next, where their nodes are that many apart, too.
+/// Distance between the base ports of two clusters. The nodes of a cluster are the same distance apart.
 pub(crate) const PORTS_PER_CLUSTER: u16 = 1_000;
 /// The ports of a second build lie this far above those of the first. No two listeners of a node are this far apart.
 pub(crate) const SECOND_BUILD_PORT_OFFSET: u16 = 500;
-/// Work that a server gets before the first turn at a cell counts.
+/// Duration of the warm-up load before a server's first measured turn at a cell.
 pub(crate) const WARM_UP: Duration = Duration::from_millis(500);
 
-/// What an IMAP client reads at a time from a server that has much to say.
+/// Read size of an IMAP client for large responses.
 pub(crate) const CLIENT_READ_BYTES: usize = 256 << 10;
-/// Clients that fill a mailbox where one command cannot carry many messages.
+/// Concurrent clients that fill a mailbox when the server lacks MULTIAPPEND.
 pub(crate) const FILL_CLIENTS: usize = 16;
 /// Messages that each of them sends before it waits.
 pub(crate) const FILL_BATCH: usize = 100;
-/// Size of messages that count by their number alone.
+/// Message size for benchmarks where only the message count matters.
 pub(crate) const SHORT_MESSAGE_BYTES: usize = 1 << 10;
-/// Most messages of a mailbox.
+/// Maximum messages in a mailbox.
 pub(crate) const MAILBOX_MESSAGES_MAX: u64 = 1_000_000;
-/// Days for which a client stays away.
+/// Days for which a client stays offline.
 pub(crate) const AWAY_DAYS: u64 = 31;
 
-/// Messages that one client sends at once, and those of one MULTIAPPEND.
+/// Messages in one pipelined batch or one MULTIAPPEND.
 pub(crate) const APPEND_BATCH: usize = 50;
 /// Clients that log in at once.
 pub(crate) const LOGIN_CLIENTS: [usize; 2] = [1, 16];
@@ -52,109 +52,109 @@ pub(crate) const LOGIN_CLIENTS: [usize; 2] = [1, 16];
 pub(crate) const MIXED_CLIENTS: usize = 20;
 /// Messages in the INBOX of each.
 pub(crate) const MIXED_MESSAGES: usize = 200;
-/// What a client does in one session, log-in and the like aside.
+/// Steps in one client session, excluding login and other setup.
 pub(crate) const MIXED_STEPS: usize = 20;
-/// Sessions that wait for news.
+/// Numbers of sessions in IDLE.
 pub(crate) const IDLE_SESSIONS: [usize; 2] = [500, 10_000];
-/// Most of them: a node takes some more connections than this.
+/// Maximum sessions in IDLE. A node's connection limit is somewhat higher.
 pub(crate) const IDLE_SESSIONS_MAX: u64 = 16_000;
-/// Messages in the INBOX of each account that they wait for.
+/// Messages in the INBOX of each account in `bench idle`.
 pub(crate) const IDLE_MESSAGES: usize = 10;
 /// Sessions that are opened at once.
 pub(crate) const IDLE_OPENERS: usize = 16;
-/// Addresses of this machine that they come from.
+/// Local source addresses of the idle sessions.
 pub(crate) const IDLE_SOURCES: usize = 100;
-/// How long the CPU time of a server is watched while they wait.
+/// How long the server's CPU time is measured while the sessions are idle.
 pub(crate) const IDLE_WATCH: Duration = Duration::from_secs(5);
-/// File descriptors that are asked for, for either end of the connections.
+/// File descriptor limit requested for each end of the connections.
 pub(crate) const DESCRIPTORS: u64 = 20_000;
 
-/// Most megabytes that are delivered to see what is written.
+/// Maximum megabytes delivered to measure write amplification.
 pub(crate) const WRITTEN_MEGABYTES_MAX: u64 = 4_096;
-/// How long that may take.
+/// Timeout for delivering them.
 pub(crate) const WRITTEN_WITHIN: Duration = Duration::from_secs(240);
-/// A server that has written next to nothing for so long has done its compactions.
+/// Compactions count as finished once a server has written almost nothing for this long.
 pub(crate) const WRITTEN_QUIET: Duration = Duration::from_secs(3);
-/// How long that is waited for.
+/// Timeout for the compactions to finish.
 pub(crate) const WRITTEN_SETTLE_WITHIN: Duration = Duration::from_secs(30);
 
-/// Most messages of a node that is restarted.
+/// Maximum messages on a node that is restarted.
 pub(crate) const RESTART_MESSAGES_MAX: u64 = 10_000_000;
-/// How long it may take to deliver them.
+/// Timeout for delivering them.
 pub(crate) const FILL_WITHIN: Duration = Duration::from_secs(600);
-/// Pause between looks at a node that starts: what its start is told to, in time.
+/// Poll interval for a starting node, and therefore the resolution of the measured start time.
 pub(crate) const RESTART_LOOK_EVERY: Duration = Duration::from_millis(20);
 /// Size of the messages that are backed up.
 pub(crate) const BACKUP_MESSAGE_BYTES: usize = 2 << 10;
-/// After so many of them the clients connect anew: a node ends a connection that has carried too many.
+/// The clients reconnect after this many messages, because a node closes a connection that has carried too many.
 pub(crate) const BACKUP_FILL_STEP: u64 = 50_000;
-/// For so many of them one more comes before the second backup.
+/// Before the second backup, one message is added for each this many.
 pub(crate) const BACKUP_CHANGED_SHARE: u64 = 100;
 
-/// Clients that deliver while a shelf is rebuilt: few enough to leave the machine to that.
+/// Clients that deliver during a shelf rebuild: few enough to leave most of the machine to the rebuild.
 pub(crate) const REBUILD_CLIENTS: usize = 4;
-/// How long they are watched before.
+/// How long their latency is measured before the rebuild.
 pub(crate) const REBUILD_WATCH: Duration = Duration::from_secs(8);
-/// Time between looks at whether all copies are there.
+/// Interval between checks that all replicas are back.
 pub(crate) const REBUILD_LOOK_EVERY: Duration = Duration::from_millis(200);
-/// The same on an idle cluster, where each look takes processor time from the copy.
+/// The same interval on an idle cluster, where each check takes CPU time from the rebuild.
 pub(crate) const REBUILD_IDLE_LOOK_EVERY: Duration = Duration::from_secs(1);
-/// How long that may take.
+/// Timeout for a rebuild.
 pub(crate) const REBUILD_WITHIN: Duration = Duration::from_secs(600);
-/// The rebuild with clients is slow, so it has only one of so many parts of the mail.
+/// The rebuild under load is slow, so its amount of mail is divided by this.
 pub(crate) const REBUILD_LOADED_SHARE: u64 = 4;
-/// How full the disks of a cluster are when it grows, in hundredths.
+/// Disk usage of a cluster when it grows, in per cent.
 pub(crate) const GROW_FULL_PERCENT: u64 = 80;
-/// What is delivered between two looks at that.
+/// Bytes delivered between two checks of the disk usage.
 pub(crate) const GROW_FILL_BYTES: u64 = 32 << 20;
-/// Messages that come meanwhile in each [`REBUILD_LOOK_EVERY`]. More would fill the disks.
+/// Messages delivered in each [`REBUILD_LOOK_EVERY`] while the cluster grows. More would fill the disks.
 pub(crate) const GROW_MESSAGES_PER_LOOK: u64 = 8;
-/// Time between two rows of its curve.
+/// Interval between two rows of the time series.
 pub(crate) const GROW_ROW_EVERY: Duration = Duration::from_secs(15);
-/// How long a node with many groups is left alone before its CPU time is looked at. Leaders are spread anew until
-/// then, five a second.
+/// Settling time of a node with many groups before its CPU time is measured. Leaders are rebalanced during this time, five a
+/// second.
 pub(crate) const IDLE_GROUPS_SETTLE: Duration = Duration::from_secs(35);
 /// The same with one group.
 pub(crate) const IDLE_GROUP_SETTLE: Duration = Duration::from_secs(6);
 
-/// Longest run of one cell, in seconds: what is written has to fit on the disk.
+/// Maximum run time of one cell, in seconds: the written data must fit on the disk.
 pub(crate) const SECONDS_MAX: u64 = 60;
-/// Most rounds.
+/// Maximum number of rounds.
 pub(crate) const ROUNDS_MAX: usize = 20;
 
-/// How long one answer of a server may take. Above the time in which SMTP servers answer the end of data.
+/// Timeout for one reply of a server. Longer than the time that SMTP servers take to answer the end of data.
 pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(40);
-/// How long a server may take to start, its accounts included.
+/// Timeout for starting a server, including creating its accounts.
 pub(crate) const START_WITHIN: Duration = Duration::from_secs(180);
-/// How long a server may take to stop; then it is killed.
+/// Timeout for stopping a server, after which it is killed.
 pub(crate) const STOP_WITHIN: Duration = Duration::from_secs(40);
-/// Pause between looks at a server that starts, stops or settles.
+/// Poll interval for a server that starts, stops or settles.
 pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 /// A server has settled when it uses less than this share of a core.
 pub(crate) const SETTLED_CORES: f64 = 0.15;
-/// How long what a server does after the last reply is waited for, and counted as its work.
+/// Maximum wait for a server's background work after the last reply. That work counts towards its cost.
 pub(crate) const SETTLE_WITHIN: Duration = Duration::from_secs(4);
 
-/// Messages that a server is given for other sites, at most.
+/// Maximum outbound messages submitted to a server.
 pub(crate) const QUEUE_MESSAGES_MAX: u64 = 1_000_000;
-/// How long it may take to send them.
+/// Timeout for sending them.
 pub(crate) const QUEUE_WITHIN: Duration = Duration::from_mins(30);
-/// How often its memory is looked at meanwhile. With hundreds of processes a look is dear.
+/// Interval between memory samples while it sends. With hundreds of processes a sample is expensive.
 pub(crate) const QUEUE_LOOK_EVERY: Duration = Duration::from_secs(5);
-/// Processes with which Postfix sends: as many as a node has connections.
+/// Postfix's SMTP client processes: as many as a node has outbound connections.
 pub(crate) const POSTFIX_SENDERS: usize = 256;
-/// How long one of them waits for a host that drops packets. With the default of 30 s, such hosts would hold all of them.
+/// Their connect timeout. With the default of 30 s, hosts that drop packets would tie up all of them.
 pub(crate) const POSTFIX_CONNECT_WITHIN: Duration = Duration::from_secs(1);
 
-/// Messages in the mailbox whose opening and reading is counted.
+/// Messages in the mailbox that the microbenchmarks open and read.
 pub(crate) const MICRO_MESSAGES: usize = 200;
-/// How many times as many instructions as before a hot path may take.
+/// Maximum ratio of a hot path's instruction count to its baseline.
 pub(crate) const DEARER_MAX: f64 = 1.1;
 
 /// Writers of the runs on one shelf.
 pub(crate) const WRITERS: [usize; 4] = [1, 8, 64, 512];
-/// Replicas that those writers append to in turn: as many as a small cluster has groups.
+/// Replicas that those writers append to, round-robin: as many as a small cluster has groups.
 pub(crate) const REPLICAS: u32 = 16;
 /// Head of an entry: the metadata of a delivery.
 pub(crate) const HEAD_BYTES: usize = 512;
@@ -171,7 +171,7 @@ const _: () = assert!(IDLE_SOURCES < 255, "the last octet of an address");
 const _: () = assert!(SHORT_MESSAGE_BYTES > message_head_bytes_max());
 const _: () = assert!(MESSAGE_BYTES[0] > message_head_bytes_max());
 
-/// What the header of a message takes at most, so that its body fills up the rest.
+/// Upper bound on the size of a message's header. The body fills the rest of the message.
 pub(crate) const fn message_head_bytes_max() -> usize {
     512
 }

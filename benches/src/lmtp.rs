@@ -1,9 +1,9 @@
-//! The load: LMTP clients (RFC 2033) that deliver one message after the other, each as fast as its server answers. With one
-//! recipient they can also speak SMTP, which then differs in the greeting alone.
+//! The load generator: LMTP clients (RFC 2033) that each deliver messages sequentially, as fast as the server answers. With one
+//! recipient they can also use SMTP, which then differs only in the greeting.
 //!
 //! Invariants
-//! - A message counts once its recipient was answered with 250.
-//! - Clients pipeline and declare the size where the server offers it, as mail servers do.
+//! - A message counts once the server has answered 250 for its recipient.
+//! - Clients pipeline and declare the size if the server offers it, as mail servers do.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -20,26 +20,27 @@ use crate::limits::{ACCOUNTS, ANSWER_WITHIN, REPLY_LINE_BYTES_MAX};
 use crate::message::Stock;
 use crate::turns::Load;
 
-/// What is to be delivered.
+/// Describes a delivery workload.
 #[derive(Clone)]
 pub(crate) struct Work {
     pub(crate) connections: usize,
     pub(crate) recipients: Recipients,
     pub(crate) stock: Arc<Stock>,
-    /// About how long.
+    /// Approximate duration.
     pub(crate) wanted: Duration,
-    /// Most messages; a message to several accounts is one.
+    /// Maximum messages. A message to several accounts counts once.
     pub(crate) messages_max: u64,
 }
 
-/// Whom each message goes to.
+/// The recipients of each message.
 #[derive(Clone, Copy)]
 pub(crate) enum Recipients {
-    /// So many accounts, the first of them another for each message.
+    /// This many accounts, starting at a different one for each message.
     Accounts(usize),
-    /// One account, another for each message, as other sites send.
+    /// One account, different for each message, over SMTP as from a remote site.
     AccountOverSmtp,
-    /// One address in the next of so many domains. Its local part is a [`Stamp`], whose time counts from this instant.
+    /// One remote address, round-robin over this many domains. Its local part is a [`Stamp`], whose time is relative to this
+    /// instant.
     Elsewhere(u64, Instant),
 }
 
@@ -63,14 +64,14 @@ impl Recipients {
     }
 }
 
-/// What an address at another site tells of its message.
+/// Data about a message, encoded in its remote recipient address.
 pub(crate) struct Stamp {
     pub(crate) number: u64,
     pub(crate) sent_ms: u64,
 }
 
 impl Stamp {
-    /// That in a RCPT command.
+    /// Extracts the stamp from a RCPT command.
     pub(crate) fn find(command: &str) -> Option<Self> {
         let (number, sent_ms) = command.split_once('<')?.1.split_once('@')?.0.split_once('.')?;
         let (number, sent_ms) = (number.parse().ok()?, sent_ms.parse().ok()?);
@@ -78,11 +79,11 @@ impl Stamp {
     }
 }
 
-/// Delivers over connections that take the addresses in turn. Numbers of messages are taken from `numbers`, which tell
-/// them apart. What counts as an operation is a message for one account.
+/// Delivers over connections that are spread round-robin over `addresses`. `numbers` supplies unique message numbers. One
+/// operation is one message for one account.
 ///
 /// # Errors
-/// When a server does not answer, or not with success.
+/// When a server does not answer, or answers with an error.
 pub(crate) async fn deliver(addresses: &[SocketAddr], work: &Work, numbers: &Arc<AtomicU64>) -> anyhow::Result<Load> {
     let mut clients = Vec::new();
     for address in addresses.iter().cycle().take(work.connections) {
@@ -155,7 +156,7 @@ impl Client {
         Ok(waits)
     }
 
-    /// `message` ends with the dot that ends it.
+    /// `message` includes the terminating dot.
     async fn deliver(&mut self, number: u64, work: &Work, message: &[u8]) -> anyhow::Result<()> {
         let mut commands = "MAIL FROM:<ann@sender.test>".to_owned();
         if self.declares_size {
@@ -187,7 +188,7 @@ impl Client {
         sent.with_context(|| format!("write to {}", self.address))
     }
 
-    /// The lines of the next reply, which has to have this code.
+    /// Returns the lines of the next reply, which must have this code.
     async fn expect(&mut self, code: &str) -> anyhow::Result<Vec<String>> {
         let mut lines = Vec::new();
         loop {

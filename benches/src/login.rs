@@ -1,7 +1,7 @@
-//! `bench login`: how many log-ins over TLS a second: connection, handshake, LOGIN, LOGOUT.
+//! `bench login`: logins per second over TLS: connection, handshake, LOGIN, LOGOUT.
 //!
-//! Dovecot has its passwords in clear text, and Holdfast remembers for five minutes that a password was right, so that
-//! neither hashes here: what a hash costs is chosen, not achieved.
+//! Neither server hashes passwords here, because the cost of a hash is a matter of configuration. Dovecot has its passwords in
+//! clear text, and Holdfast caches a successful check for five minutes.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -49,7 +49,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     bench.stop()
 }
 
-/// Each account once at each node, which knows its password then.
+/// Logs in to each account once at each node, to fill the password cache.
 async fn log_in_everywhere(server: &Server) -> anyhow::Result<()> {
     for address in &server.imap {
         for account in 1..=ACCOUNTS {
@@ -61,7 +61,7 @@ async fn log_in_everywhere(server: &Server) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// `clients` at once, each logging in and out again.
+/// Runs `clients` concurrent clients that each log in and out repeatedly.
 async fn log_in_for(
     server: &Server,
     clients: usize,

@@ -1,8 +1,8 @@
-//! `bench mailbox`: how long it takes to open large mailboxes, to read, sort and thread them, cold and warm.
+//! `bench mailbox`: the time to open, read, sort and thread large mailboxes, cold and warm.
 //!
-//! Cold is a server that was started a moment ago, with nothing of its files in memory; warm is the same command again in
-//! the same session. The first time is the first command ever that needs envelopes or header fields: a server may store
-//! them from then on, or since the message came.
+//! Cold means a freshly started server with none of its files in the page cache. Warm means the same command repeated in the same
+//! session. The first time is the first command ever that needs envelopes or header fields: a server may cache them then, or
+//! already at delivery.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -45,7 +45,7 @@ enum Asked {
     Body,
     /// FETCH of the header field Date of the same, as webmail sorts
     Date,
-    /// FETCH of the header fields that a mail program lists, of the same
+    /// FETCH of the header fields that a mail client lists, of the same
     Fields,
     /// SORT of the larger mailbox by date
     SortDate,
@@ -55,7 +55,7 @@ enum Asked {
     Thread,
 }
 
-/// The commands that share one start of a server. Each command that reads bodies has to find them cold.
+/// The commands that share one server start. Each command that reads bodies must find them cold.
 const STARTS: [&[Asked]; 6] = [
     &[Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body],
     &[Asked::Date],
@@ -73,7 +73,7 @@ struct Work {
     goals: [&'static str; 3],
     /// In the smaller mailbox.
     in_small: bool,
-    /// Told apart from the others: the first time of all.
+    /// Whether the first execution ever is reported separately.
     has_first: bool,
 }
 
@@ -153,7 +153,7 @@ const WORKS: [Work; 9] = [
     },
 ];
 
-/// How often it was done before.
+/// Whether the command has run before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     First,
@@ -192,7 +192,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         rounds: options.turns.each.rounds,
     };
     reading.fill()?;
-    // The first start writes what the write-ahead log holds to new files, and those are in memory afterwards.
+    // The first start flushes the write-ahead log to new files, which stay in the page cache.
     for server in &mut reading.bench.servers {
         server.restart(false)?;
     }
@@ -234,7 +234,7 @@ fn cells(mailboxes: &[Mailbox; 2]) -> Vec<Cell> {
     WORKS.iter().flat_map(of_work).collect()
 }
 
-/// Where the cell of a command in a state is, in the order of [`cells`].
+/// Returns the index in [`cells`] for a command in a state.
 fn place(work: usize, state: State) -> usize {
     let of = |work: &Work| if work.has_first { 3 } else { 2 };
     let before: usize = WORKS[..work].iter().map(of).sum();
@@ -249,7 +249,7 @@ struct Reading {
 }
 
 impl Reading {
-    /// The mailboxes that a command is asked of.
+    /// Returns the mailboxes that the selected commands use.
     fn needed(&self) -> impl Iterator<Item = usize> {
         let is_needed = |mailbox: &usize| {
             let mut works = WORKS.iter().filter(|work| self.commands.contains(&work.asked));
@@ -271,7 +271,7 @@ impl Reading {
         Ok(())
     }
 
-    /// All commands on one mailbox of a server that has just been started.
+    /// Runs all commands on one mailbox of a freshly started server.
     fn read(&self, findings: &mut Findings, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
         let Mailbox { account, messages, .. } = self.mailboxes[mailbox];
         let running = &self.bench.servers[server];
@@ -312,7 +312,7 @@ async fn log_in(server: &Server, account: usize) -> anyhow::Result<Client> {
     Ok(client)
 }
 
-/// Gives a command again and again for as long as is wanted, at least once.
+/// Repeats a command for the `wanted` duration, at least once.
 async fn repeat(client: &mut Client, command: &str, expected: usize, wanted: Duration) -> anyhow::Result<Load> {
     let (started, mut waits) = (Instant::now(), Vec::new());
     while waits.is_empty() || started.elapsed() < wanted {
@@ -329,7 +329,7 @@ async fn repeat(client: &mut Client, command: &str, expected: usize, wanted: Dur
     })
 }
 
-/// How many messages SORT or THREAD has named.
+/// Counts the messages in a SORT or THREAD response.
 fn numbers(answer: &Answer) -> usize {
     let named = answer.after("SORT").or_else(|| answer.after("THREAD"));
     let words = named.unwrap_or_default().split([' ', '(', ')']);

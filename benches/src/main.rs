@@ -1,13 +1,13 @@
-//! What Holdfast costs, measured on this machine, beside another server in the same run. Each measurement is a subcommand
-//! with a file of its own.
+//! Benchmarks Holdfast on this machine, compared with another server in the same run. Each benchmark is a subcommand with its own
+//! file.
 //!
 //! Invariants
-//! - A figure is never given without the disk's own rate of small synced appends, since disks differ by a factor of
-//!   twenty, and never without what the rest of the machine did meanwhile.
-//! - What is compared is measured in turns, so that noise hits all alike.
-//! - A server that answers anything but success ends the run: rates of failures are not rates.
+//! - Every figure comes with the disk's raw rate of small synced appends, since disks differ by a factor of twenty, and with the
+//!   other load on the machine.
+//! - The compared servers are measured in turns, so that noise affects all equally.
+//! - Any reply other than success ends the run, because a rate of failures is meaningless.
 //!
-//! Must not know: how a server works inside. Only `shelf_rates` measures a part by itself.
+//! Must not know: the internals of a server. Only `shelf_rates` measures a component in isolation.
 
 mod all;
 mod append;
@@ -50,11 +50,11 @@ use std::process::ExitCode;
 
 use clap::Parser;
 
-/// Measures what Holdfast costs on this machine
+/// Benchmarks Holdfast on this machine
 #[derive(Parser)]
 #[command(name = "bench", disable_help_subcommand = true)]
 struct Arguments {
-    /// Where the servers keep their mail while they are measured. Has to be a disk: in memory, a sync costs nothing
+    /// Directory for the servers' mail. Must be on a disk, because a sync in memory costs nothing
     #[arg(long, value_name = "DIR", default_value = "/var/tmp", global = true)]
     dir: PathBuf,
     #[command(subcommand)]
@@ -75,31 +75,31 @@ enum What {
     Append(append::Options),
     /// Scripts that use imaplib, smtplib and poplib at their default settings
     Python(python::Options),
-    /// What mail programs do, by 20 clients at once
+    /// A mail client workload, with 20 concurrent clients
     Mixed(mixed::Options),
     /// SELECT, FETCH, SORT and THREAD of large mailboxes, cold and warm
     Mailbox(mailbox::Options),
-    /// Clients that catch up with a large mailbox after a month
+    /// Clients that resynchronize a large mailbox after a month
     Comeback(comeback::Options),
-    /// Log-ins over TLS
+    /// Logins over TLS
     Login(login::Options),
-    /// Memory of sessions that wait for news, over TLS
+    /// Memory of TLS sessions in IDLE
     Idle(idle::Options),
     /// Octets written per octet of a message and replica
     Written(written::Options),
-    /// How long a node with many messages takes until it serves
+    /// Startup time of a node with many messages
     Restart(restart::Options),
-    /// How long three nodes take to get back the copies of a lost shelf, and what users feel of it
+    /// Time for three nodes to rebuild a lost shelf, and the effect on client latency
     Rebuild(rebuild::Options),
-    /// A fourth node for three that are nearly full, and what users feel of it. Needs root, so it is no part of all
+    /// Adding a fourth node to three nearly full ones, and the effect on client latency. Needs root, so it is not part of all
     Grow(grow::Options),
-    /// Mail to many other sites, a third of them dead, beside Postfix. Needs root, so it is no part of all
+    /// Outbound mail to many domains, a third of them dead, compared with Postfix. Needs root, so it is not part of all
     Queue(queue::Options),
-    /// Backups of many messages while mail comes in, beside restic. Takes half an hour, so it is no part of all
+    /// Backups of many messages under delivery load, compared with restic. Takes half an hour, so it is not part of all
     Backup(backup::Options),
-    /// CPU of many groups that nobody asks anything
+    /// CPU usage of many idle groups
     IdleGroups(idle_groups::Options),
-    /// Instructions of the hot paths, compared with those of before
+    /// Instruction counts of the hot paths, compared with the baseline
     Micro(micro::Options),
 }
 

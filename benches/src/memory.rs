@@ -1,5 +1,4 @@
-//! Memory of processes, from `/proc/PID/smaps_rollup` (proc_pid_smaps(5)). What the kernel keeps for their connections is
-//! not among it.
+//! Process memory, from `/proc/PID/smaps_rollup` (proc_pid_smaps(5)). Excludes the kernel's memory for connections.
 
 use std::fs;
 
@@ -7,23 +6,23 @@ use anyhow::Context;
 
 use crate::cpu;
 
-/// In octets.
+/// Memory usage in octets.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Memory {
-    /// Resident: what several processes share counts for each.
+    /// Resident set size: shared pages count fully for each process.
     pub(crate) rss: u64,
-    /// What several processes share counts in parts.
+    /// Proportional set size: shared pages are divided among the processes.
     pub(crate) pss: u64,
 }
 
-/// Of these processes and all that they have started.
+/// Returns the memory of these processes and their descendants.
 ///
 /// # Errors
-/// When none of them can be looked at.
+/// When none of them can be read.
 pub(crate) fn of_trees(roots: &[u32]) -> anyhow::Result<Memory> {
     let mut sum = Memory::default();
     for pid in cpu::tree(roots)? {
-        // It may have ended since.
+        // The process may have exited.
         let text = fs::read_to_string(format!("/proc/{pid}/smaps_rollup")).unwrap_or_default();
         if let Some(memory) = parse(&text) {
             sum.rss += memory.rss;

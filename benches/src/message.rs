@@ -1,7 +1,7 @@
-//! Messages to deliver: a header that no other message has, and a body from a small stock.
+//! Generates messages: a unique header, and a body from a small stock.
 //!
-//! Half of a body is words, half is base64 of random bytes, since mail compresses neither as well as text nor as badly
-//! as an archive. Other stocks are of octets that do not compress at all (8BITMIME, RFC 6152).
+//! A body is half words and half base64 of random bytes, because real mail compresses worse than text and better than an archive.
+//! Other stocks have incompressible octets (8BITMIME, RFC 6152).
 
 use std::io::Write;
 
@@ -23,13 +23,13 @@ const THREAD_MESSAGES: u64 = 5;
 /// Conversations that go on at the same time.
 const THREADS_AT_ONCE: u64 = 20;
 
-/// What messages are made of.
+/// The kind of message content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Mail,
-    /// Mail that answers other mail, with senders, subjects and dates that are worth sorting.
+    /// Threaded mail, with senders, subjects and dates that vary enough for sorting.
     Conversations,
-    /// Mail whose bodies all differ, so that no compression across messages can make little of it.
+    /// Mail whose bodies all differ, so that compression across messages gains little.
     Distinct,
     Incompressible,
 }
@@ -39,12 +39,12 @@ pub(crate) struct Stock {
     size: usize,
     kind: Kind,
     bodies: Vec<Vec<u8>>,
-    /// For each body, or none.
+    /// One for each body, or empty.
     signatures: Vec<String>,
 }
 
 impl Stock {
-    /// Of messages with `size` bytes.
+    /// Creates a stock of messages of `size` bytes.
     pub(crate) fn new(size: usize) -> Self {
         Self::of(Kind::Mail, size)
     }
@@ -60,8 +60,8 @@ impl Stock {
         }
     }
 
-    /// The same with the field that `sign` makes of each message. It may cover only fields that all messages share. `size` is then that
-    /// of the body.
+    /// Adds the header field that `sign` computes for each message. The signature may cover only fields that all messages share.
+    /// `size` then refers to the body.
     pub(crate) fn signed(mut self, sign: impl Fn(&[u8]) -> anyhow::Result<String>) -> anyhow::Result<Self> {
         self.signatures = vec![String::new(); self.bodies.len()];
         let mut message = Vec::new();
@@ -72,7 +72,7 @@ impl Stock {
         Ok(self)
     }
 
-    /// Whether a client has to say so, since it has octets above 127.
+    /// Whether the messages have octets above 127, which a client must declare.
     pub(crate) fn is_8bit(&self) -> bool {
         self.kind == Kind::Incompressible
     }
@@ -113,7 +113,7 @@ impl Stock {
     }
 }
 
-/// A message names all earlier ones of its conversation. Dates rise by ten minutes, give or take an hour.
+/// A message references all earlier ones of its conversation. Dates rise by ten minutes, give or take an hour.
 fn write_conversation_fields(number: u64, out: &mut Vec<u8>) -> std::io::Result<()> {
     let earlier = number / THREADS_AT_ONCE % THREAD_MESSAGES;
     let first = number - earlier * THREADS_AT_ONCE;
@@ -151,7 +151,7 @@ fn body(rng: &mut SmallRng, kind: Kind, size: usize) -> Vec<u8> {
                 Kind::Mail | Kind::Conversations | Kind::Distinct => {
                     body.push(BASE64[rng.random_range(0..BASE64.len())])
                 }
-                // All octets but the few that mean something to SMTP.
+                // All octets except those that are special in SMTP.
                 Kind::Incompressible => {
                     let octet = rng.random_range(1..=u8::MAX);
                     body.push(if b"\r\n.".contains(&octet) { b'x' } else { octet });

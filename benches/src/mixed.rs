@@ -1,7 +1,7 @@
-//! `bench mixed`: what people's mail programs do, by 20 clients at once, each with an account and a mailbox of its own.
+//! `bench mixed`: a mail client workload with 20 concurrent clients, each with its own account and mailbox.
 //!
-//! A client logs in, selects INBOX, asks for all flags, does 20 steps that its own random numbers choose by the weights
-//! below, logs out, and begins anew. Every server is asked the same: the numbers depend on client and turn alone.
+//! A client logs in, selects INBOX, fetches all flags, performs 20 weighted random steps, logs out, and starts again. Every
+//! server gets the same commands, because the random numbers depend only on the client and the turn.
 
 mod client;
 

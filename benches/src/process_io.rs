@@ -1,21 +1,21 @@
-//! What processes have read from disks and written to them, from `/proc/PID/io` (proc_pid_io(5)).
+//! Disk I/O of processes, from `/proc/PID/io` (proc_pid_io(5)).
 
 use std::fs;
 
 use anyhow::Context;
 
-/// Octets that went to and came from disks, since a process started.
+/// Octets of disk I/O since a process started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Io {
     pub(crate) read_bytes: u64,
-    /// Pages count once each time that they become dirty, and so do parts of them.
+    /// A page counts each time it becomes dirty, even if only part of it is written.
     pub(crate) write_bytes: u64,
 }
 
-/// Of one process.
+/// Returns the I/O counters of one process.
 ///
 /// # Errors
-/// When there is no such process, or it belongs to somebody else.
+/// When the process does not exist or belongs to another user.
 pub(crate) fn of(pid: u32) -> anyhow::Result<Io> {
     let file = format!("/proc/{pid}/io");
     let text = fs::read_to_string(&file).with_context(|| format!("read {file}"))?;

@@ -1,8 +1,8 @@
-//! `bench rebuild`: how long three nodes take to get back all copies of a shelf that is lost, next to what the disk takes to
-//! write as much, and what users feel of it meanwhile.
+//! `bench rebuild`: the time for three nodes to rebuild all replicas of a lost shelf, compared with the disk's time to write as
+//! much data, and the effect on client latency.
 //!
-//! The shelf is lost twice, with all that is on it: while a few clients deliver as fast as they can, and with more mail on an idle
-//! cluster. Time counts from the order to make a new one in its place until every group has three replicas that run.
+//! The shelf is destroyed twice: once while a few clients deliver at full speed, and once with more mail on an idle cluster.
+//! Timing runs from the command that replaces the shelf until every group has three running replicas.
 
 use std::path::Path;
 use std::thread::sleep;
@@ -23,10 +23,10 @@ use crate::turns::{self, Kind};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
-    /// Megabytes of messages that each node has in the end
+    /// Final megabytes of messages on each node
     #[arg(long, default_value_t = 4_096, value_parser = RangedU64ValueParser::<u64>::new().range(1..=WRITTEN_MEGABYTES_MAX))]
     megabytes: u64,
-    /// Where the ports of the cluster start; 7,000 above it are used
+    /// Base port of the cluster; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
@@ -98,7 +98,7 @@ const HEADER: [&str; 10] = [
     "goal",
 ];
 
-/// Loses a shelf, and repeats `meanwhile` until all its replicas are back. Returns how long that took.
+/// Destroys a shelf and repeats `meanwhile` until all its replicas are back. Returns the elapsed time.
 fn rebuild(server: &mut Server, mut meanwhile: impl FnMut(&Server) -> anyhow::Result<()>) -> anyhow::Result<Duration> {
     server.lose_a_shelf()?;
     eprintln!("{}: a shelf is lost", server.name);

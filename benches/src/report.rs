@@ -1,4 +1,4 @@
-//! What a run found, as tables in Markdown: the form in which `docs/developer/performance.md` keeps them.
+//! Formats results as the Markdown tables of `docs/developer/performance.md`.
 
 use std::io::{self, Write};
 
@@ -12,20 +12,20 @@ use crate::turns::{Cell, Turn};
 /// How a table shows the speed of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Shown {
-    /// Operations per second, and how many times as many as the first server did.
+    /// Operations per second, and the ratio to the first server.
     Rate,
-    /// Milliseconds per operation, and how many times as long as the first server took.
+    /// Milliseconds per operation, and the ratio to the first server.
     Time,
 }
 
-/// Everything that a run found.
+/// All results of a run.
 pub(crate) struct Findings {
-    /// What the run is called.
+    /// The name of the run.
     pub(crate) title: &'static str,
-    /// What the keys of the cells are.
+    /// Column headings for the keys of the cells.
     pub(crate) heads: Vec<&'static str>,
     pub(crate) cells: Vec<Cell>,
-    /// What is counted: messages, commands.
+    /// The counted unit, such as messages or commands.
     pub(crate) unit: &'static str,
     pub(crate) shown: Shown,
     pub(crate) turns: Vec<Turn>,
@@ -33,7 +33,7 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
-    /// One line about a turn, for whoever waits; and keeps it.
+    /// Records a turn and prints a progress line.
     pub(crate) fn add(&mut self, turn: Turn, servers: &[Server]) {
         eprintln!(
             "round {}: {}, {}: {} {}, {:.0} µs CPU each, others {:.2} cores, disk {:.0}/s",
@@ -49,7 +49,7 @@ impl Findings {
         self.turns.push(turn);
     }
 
-    /// Everything, with what the servers are.
+    /// Prints all results and the descriptions of the servers.
     pub(crate) fn print(&self, servers: &[Server]) -> io::Result<()> {
         let mut out = io::stdout().lock();
         writeln!(out, "### {}\n", self.title)?;
@@ -74,7 +74,7 @@ impl Findings {
         out.flush()
     }
 
-    /// The middle of what `of` says of the turns of a server at a cell.
+    /// Returns the median of `of` over a server's turns at a cell.
     pub(crate) fn middle(&self, cell: usize, server: usize, of: impl Fn(&Turn) -> f64) -> f64 {
         let turns = self
             .turns
@@ -83,7 +83,7 @@ impl Findings {
         median(turns.map(of))
     }
 
-    /// The middle of a server's speed over the first one's, round by round.
+    /// Returns the median over the rounds of a server's speed relative to the first server.
     fn times(&self, cell: usize, server: usize) -> f64 {
         let (server, other) = match self.shown {
             Shown::Rate => (server, 0),
@@ -150,7 +150,7 @@ impl Findings {
         }
     }
 
-    /// The cells that somebody had a turn at.
+    /// Returns the cells that have at least one turn.
     fn measured(&self) -> impl Iterator<Item = usize> {
         (0..self.cells.len()).filter(|cell| self.turns.iter().any(|turn| turn.cell == *cell))
     }
@@ -216,7 +216,7 @@ impl Findings {
     }
 }
 
-/// A number with as many places as it is worth.
+/// Formats a number with a precision that suits its magnitude.
 pub(crate) fn short(number: f64) -> String {
     match number {
         number if number >= 99.5 => format!("{number:.0}"),
@@ -225,7 +225,7 @@ pub(crate) fn short(number: f64) -> String {
     }
 }
 
-/// As Markdown.
+/// Builds a Markdown table.
 pub(crate) fn table(header: Vec<String>, rows: impl Iterator<Item = Vec<String>>) -> Table {
     let mut table = Table::new();
     table.load_style(presets::ASCII_MARKDOWN).set_header(header);

@@ -1,4 +1,4 @@
-//! A resolver that knows the names of one measurement.
+//! A DNS resolver for the names of one benchmark.
 
 use hickory_proto::op::Message;
 use hickory_proto::rr::{RData, Record, RecordType};
@@ -11,7 +11,7 @@ pub(crate) async fn serve(socket: UdpSocket, data: impl Fn(&str, RecordType) -> 
     let mut query = [0; 1_500];
     while let Ok((length, from)) = socket.recv_from(&mut query).await {
         if let Some(answer) = answer(&query[..length], &data) {
-            // Whoever has asked may be gone.
+            // The client may be gone.
             let _ = socket.send_to(&answer, from).await;
         }
     }

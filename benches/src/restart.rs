@@ -1,8 +1,8 @@
-//! `bench restart`: how long a node with many messages takes from its start until it serves, after a stop in order and
-//! after SIGKILL, with nothing of its files in memory.
+//! `bench restart`: the startup time of a node with many messages and a cold page cache, after a clean shutdown and after
+//! SIGKILL.
 //!
-//! It serves when a client has selected an INBOX, and a message to every account is acknowledged: then every group is led
-//! and takes changes.
+//! The node counts as serving once a client has selected an INBOX and a message to every account is acknowledged. Every group
+//! then has a leader and accepts writes.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -26,16 +26,16 @@ use crate::turns::{self, Kind};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
-    /// Messages of all accounts together
+    /// Total number of messages in all accounts
     #[arg(long, default_value_t = 1_000_000,
           value_parser = RangedU64ValueParser::<u64>::new().range(100..=RESTART_MESSAGES_MAX))]
     messages: u64,
-    /// Where the ports of the cluster start; 7,000 above it are used
+    /// Base port of the cluster; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
 
-/// One start, in seconds from its beginning.
+/// The timings of one start, in seconds since launch.
 struct Start {
     after: &'static str,
     selected: f64,
@@ -73,7 +73,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let mut starts = Vec::new();
     for (halt, after) in [(Halt::InOrder, "a stop in order"), (Halt::Killed, "SIGKILL under load")] {
         if halt == Halt::Killed {
-            // Something that is in the log alone.
+            // Write data that is only in the log.
             let work = Work {
                 wanted: Duration::from_secs(2),
                 messages_max: u64::MAX,

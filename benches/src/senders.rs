@@ -1,4 +1,4 @@
-//! The mail of a measurement that copies replicas: what fills the shelves, and the clients whose waits show what users feel.
+//! Delivery load for the benchmarks that copy replicas: fills the shelves, and measures client latency.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -33,7 +33,7 @@ impl Senders {
         })
     }
 
-    /// Delivers so many octets, in large messages that do not compress.
+    /// Delivers `octets` of large, incompressible messages.
     pub(crate) fn fill(&mut self, server: &Server, octets: u64) -> anyhow::Result<()> {
         let work = Work {
             connections: CONNECTIONS[2],
@@ -77,7 +77,7 @@ impl Senders {
     }
 }
 
-/// The 99th percentile of waits in seconds, in milliseconds.
+/// Returns the 99th percentile in milliseconds. `waits` are in seconds.
 pub(crate) fn p99_ms(waits: &mut [f64]) -> f64 {
     waits.sort_by(f64::total_cmp);
     quantile(waits, 0.99) * 1e3

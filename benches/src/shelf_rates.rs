@@ -1,5 +1,5 @@
-//! `bench shelf`: what the committer of one shelf makes of writers that each wait for their own append, on RocksDB, as a
-//! node has it. Syncs per second show how many writers share one.
+//! `bench shelf`: throughput of one shelf's committer on RocksDB, set up as in a node, with writers that each wait for their own
+//! append. The syncs per second show how many writers share a sync.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ struct Turn {
     cpu_per_append: f64,
 }
 
-/// A replica, and the index that comes next in it.
+/// A replica and its next log index.
 struct Log {
     store: ReplicaStore,
     next: Mutex<u64>,
@@ -62,7 +62,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         for writers in WRITERS {
             let disk = disk::synced_appends_per_second(place.path())?;
             let turn = runtime.block_on(turn(&shelf, &logs, writers, Duration::from_secs(options.seconds), disk))?;
-            // The first round makes files and fills caches.
+            // The first round is a warm-up: it creates files and fills caches.
             if round > 0 {
                 turns.push(turn);
             }
@@ -132,7 +132,7 @@ async fn turn(shelf: &Shelf, logs: &[Arc<Log>], writers: usize, wanted: Duration
         started.elapsed().as_secs_f64(),
         cpu::of_self()?.saturating_sub(cpu_before),
     );
-    // Each batch has a number, and here every batch is one that somebody waits for: one sync each.
+    // Batches are numbered, and here a writer waits for every batch, so each batch is one sync.
     let syncs = shelf.high_water() - syncs_before;
     waits.sort_by(f64::total_cmp);
     #[expect(clippy::cast_precision_loss, reason = "numbers of one turn")]

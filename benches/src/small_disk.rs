@@ -11,7 +11,8 @@ use nix::sys::statvfs::statvfs;
 pub(crate) struct SmallDisk(PathBuf);
 
 impl SmallDisk {
-    /// Makes one of so many `megabytes` in the file `image`, and mounts it `at` a directory, whose contents move into it.
+    /// Creates a file system of `megabytes` in the file `image` and mounts it on `at`. The directory's contents are moved into
+    /// it.
     ///
     /// # Errors
     /// When this process is not root, or the system has no loop devices.
@@ -29,17 +30,17 @@ impl SmallDisk {
             "-d",
         ];
         run(Command::new("mkfs.ext4").args(options).arg(at).arg(image))?;
-        // Without a second page cache, so that a sync costs what it costs on the disk below.
+        // Avoid a second page cache, so that a sync costs the same as on the underlying disk.
         let device = run(Command::new("losetup")
             .args(["--find", "--show", "--direct-io=on"])
             .arg(image))?;
         let mounted = run(Command::new("mount").arg(&device).arg(at)).map(|_| Self(at.to_owned()));
-        // A device that is in use goes with its mount.
+        // A device that is in use is detached when it is unmounted.
         run(Command::new("losetup").args(["--detach", &device]))?;
         mounted
     }
 
-    /// How full it is, in hundredths.
+    /// Returns the disk usage in per cent.
     pub(crate) fn percent(&self) -> anyhow::Result<u64> {
         let found = statvfs(&self.0).with_context(|| format!("look at {}", self.0.display()))?;
         let used = found.blocks() - found.blocks_free();

@@ -1,6 +1,6 @@
-//! Middles and shares.
+//! Medians, quantiles and ratios.
 
-/// The middle one of `values`, or the mean of the two in the middle; 0 when there are none.
+/// Returns the median of `values`, or 0 if there are none. For an even count it is the mean of the middle two.
 pub(crate) fn median(values: impl IntoIterator<Item = f64>) -> f64 {
     let mut values: Vec<f64> = values.into_iter().collect();
     values.sort_by(f64::total_cmp);
@@ -27,7 +27,7 @@ pub(crate) fn quantile(sorted: &[f64], share: f64) -> f64 {
     sorted[place.min(last)]
 }
 
-/// `numerator` over `denominator`; 0 where there is nothing to divide by.
+/// Returns `numerator / denominator`, or 0 if the denominator is zero.
 pub(crate) fn ratio(numerator: f64, denominator: f64) -> f64 {
     if denominator > 0.0 {
         numerator / denominator

@@ -1,7 +1,7 @@
-//! Servers side by side that are given the same work in turns.
+//! Runs servers side by side and gives them the same work in turns.
 //!
-//! Every server runs the whole time. A *cell* is one kind of work. In each round all servers have their turn at each cell,
-//! one right after the other, the first one of them another in each round.
+//! All servers run the whole time. A *cell* is one kind of work. In each round, the servers take consecutive turns at each cell.
+//! A different server goes first in each round.
 
 use std::panic::resume_unwind;
 use std::path::Path;
@@ -20,7 +20,7 @@ use crate::server::{Build, Server, Shape};
 use crate::statistics::{quantile, ratio};
 use crate::{cpu, disk, imap};
 
-/// How long, and at which ports.
+/// Options for the duration and the ports.
 #[derive(clap::Args, Clone)]
 pub(crate) struct Rounds {
     /// Seconds of each turn of a server
@@ -30,12 +30,12 @@ pub(crate) struct Rounds {
     #[arg(long, default_value_t = 3,
           value_parser = RangedU64ValueParser::<usize>::new().range(1..=ROUNDS_MAX as u64))]
     pub(crate) rounds: usize,
-    /// Where the ports of the clusters start; 7,000 above it are used
+    /// Base port of the clusters; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     pub(crate) base_port: u16,
 }
 
-/// The same, and which servers.
+/// Options for the duration, the ports and the servers.
 #[derive(clap::Args, Clone)]
 pub(crate) struct TurnOptions {
     #[command(flatten)]
@@ -44,7 +44,7 @@ pub(crate) struct TurnOptions {
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::Dovecot, Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
     servers: Vec<Kind>,
-    /// Also run one node and three nodes in /dev/shm, which takes the disk out: the floor that no saving there can pass
+    /// Also run one node and three nodes in /dev/shm, as the floor: the best result that savings in disk I/O could reach
     #[arg(long, conflicts_with = "beside")]
     floor: bool,
     #[command(flatten)]
@@ -77,7 +77,7 @@ impl Kind {
         self.start_with(GROUPS, place, base_port)
     }
 
-    /// The same with another number of mail groups, where there are any.
+    /// Starts the server with this number of mail groups, if it has groups.
     pub(crate) fn start_with(self, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
         self.start_build(&Build::own()?, groups, place, base_port)
     }
@@ -105,12 +105,12 @@ impl Kind {
     }
 }
 
-/// One kind of work, and what the design asks of it.
+/// One kind of work, and its performance goal.
 #[derive(Clone, Debug)]
 pub(crate) struct Cell {
-    /// What stands in the first columns of its row.
+    /// The first columns of its row.
     pub(crate) keys: Vec<String>,
-    /// What is asked of Holdfast: a ratio, and by which server.
+    /// The goal for Holdfast: a ratio, and the server that it refers to.
     pub(crate) goal: &'static str,
 }
 
@@ -121,42 +121,42 @@ impl Cell {
     }
 }
 
-/// What a load did.
+/// The result of running a workload.
 pub(crate) struct Load {
     /// From the first command to the last reply.
     pub(crate) took: Duration,
     /// Messages, commands, or whatever is counted.
     pub(crate) operations: usize,
-    /// Seconds from each command to its reply, or from a batch of them.
+    /// Latency of each command or batch, in seconds.
     pub(crate) waits: Vec<f64>,
 }
 
 /// One turn of one server at one cell.
 #[derive(Clone, Debug)]
 pub(crate) struct Turn {
-    /// Its place among the cells.
+    /// Index of the cell.
     pub(crate) cell: usize,
-    /// Its place among the servers.
+    /// Index of the server.
     pub(crate) server: usize,
-    /// From 1; 0 is the one that does not count.
+    /// Starts at 1. Round 0 is the warm-up.
     pub(crate) round: usize,
     pub(crate) operations: usize,
     /// Operations per second.
     pub(crate) rate: f64,
-    /// Middle and almost longest wait for a reply, in seconds.
+    /// Median and 99th percentile of the latency, in seconds.
     pub(crate) wait_p50: f64,
     pub(crate) wait_p99: f64,
-    /// CPU seconds per operation, of the server until it had settled.
+    /// Server CPU seconds per operation, counted until the server settled.
     pub(crate) server_cpu: f64,
-    /// The same, of the load generator.
+    /// Load generator CPU seconds per operation.
     pub(crate) load_cpu: f64,
-    /// Cores' worth of CPU that neither of them used meanwhile: other programs, and the kernel's own work.
+    /// Other CPU usage during the turn, in cores: other programs and the kernel's own work.
     pub(crate) other_cores: f64,
-    /// Small synced appends per second of the disk, right before.
+    /// The disk's small synced appends per second, measured just before.
     pub(crate) disk: f64,
 }
 
-/// Which turn.
+/// Identifies a turn.
 #[derive(Clone, Copy)]
 pub(crate) struct Which {
     pub(crate) cell: usize,
@@ -164,12 +164,12 @@ pub(crate) struct Which {
     pub(crate) round: usize,
 }
 
-/// The servers, and what gives them work. They are stopped before their directory is removed.
+/// The servers and the runtime of their clients. The servers are stopped before their directory is removed.
 pub(crate) struct Bench {
     pub(crate) servers: Vec<Server>,
     pub(crate) runtime: Runtime,
     place: TempDir,
-    /// Of the clusters that `--floor` adds.
+    /// The directory of the clusters that `--floor` adds.
     memory: Option<TempDir>,
 }
 
@@ -198,7 +198,7 @@ impl Bench {
             .then(|| TempDir::with_prefix_in("holdfast-bench-", "/dev/shm"));
         let memory = memory.transpose().context("make a directory in /dev/shm")?;
         let (disk, other_port) = (place.path(), options.each.base_port + SECOND_BUILD_PORT_OFFSET);
-        // A cluster that starts waits much, so all start together.
+        // A starting cluster mostly waits, so start all concurrently.
         let servers = thread::scope(|scope| {
             let mut starts = Vec::new();
             for kind in kinds {
@@ -222,7 +222,7 @@ impl Bench {
         Ok(bench)
     }
 
-    /// Of servers that run below `place` already.
+    /// Wraps servers that are already running below `place`.
     pub(crate) fn of(servers: Vec<Server>, place: TempDir) -> anyhow::Result<Self> {
         Ok(Self {
             servers,
@@ -238,8 +238,8 @@ impl Bench {
         (0..count).map(move |step| (round + step) % count)
     }
 
-    /// Every server at every cell, round after round. `turn` is told how long it should take; `None` is what a server
-    /// cannot do. A short round before the others makes mailboxes and connections, fills caches, and does not count.
+    /// Runs every server at every cell in each round. `turn` receives the desired duration, and returns `None` if the server does
+    /// not support the work. A short, uncounted warm-up round creates mailboxes and connections and fills caches.
     pub(crate) fn all_turns(
         &self,
         findings: &mut Findings,
@@ -261,7 +261,7 @@ impl Bench {
         Ok(())
     }
 
-    /// Gives a server work and sees what it costs.
+    /// Runs a workload on a server and measures its cost.
     pub(crate) fn turn(
         &self,
         which: Which,
@@ -295,7 +295,7 @@ impl Bench {
         })
     }
 
-    /// What was acknowledged has to be there: as many messages in the INBOXes of all accounts of each server.
+    /// Checks that the INBOXes of each server hold as many messages in total as it has acknowledged.
     pub(crate) fn ensure_inboxes_hold(&self, acknowledged: &[usize]) -> anyhow::Result<()> {
         for (server, acknowledged) in self.servers.iter().zip(acknowledged) {
             let found = self.runtime.block_on(imap::count_inboxes(server));
@@ -315,8 +315,8 @@ impl Bench {
     }
 }
 
-/// A directory for servers, on a disk, which goes when dropped. Others may look into it: the processes of Dovecot run as
-/// several users.
+/// Creates a temporary on-disk directory for servers. Other users can access it, because Dovecot's processes run as several
+/// users.
 pub(crate) fn place(dir: &Path) -> anyhow::Result<TempDir> {
     disk::ensure_disk(dir)?;
     let place = tempfile::Builder::new()
@@ -326,7 +326,7 @@ pub(crate) fn place(dir: &Path) -> anyhow::Result<TempDir> {
     place.with_context(|| format!("make a directory in {}", dir.display()))
 }
 
-/// What runs the clients: one thread, so that the rest of the machine is the servers'.
+/// Creates the clients' runtime. It has one thread, which leaves the rest of the machine to the servers.
 pub(crate) fn runtime() -> anyhow::Result<Runtime> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.context("start the load generator")

@@ -1,8 +1,8 @@
-//! `bench written`: how many octets go to the disk for each octet of a message and each of its replicas.
+//! `bench written`: write amplification, as octets written to disk per octet of a message and per replica.
 //!
-//! Messages are of octets that do not compress. What counts is what the processes of the node have written (dirtied pages,
-//! as the kernel counts them) from the first message to the end of everything that they bring with them: the node is
-//! stopped and started again at the end, which writes what was still in memory, and then gets time for compaction.
+//! The messages are incompressible. The benchmark counts what the node's processes write (dirtied pages, as the kernel counts
+//! them), from the first message until all resulting work is done. At the end the node is restarted to flush its memory, and then
+//! given time for compaction.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::report::{short, table};
 use crate::server::{Halt, Server};
 use crate::turns::{self, Kind};
 
-/// Unit of what the kernel keeps of processes that have ended.
+/// The unit in which the kernel reports the I/O of exited processes.
 const BLOCK_BYTES: u64 = 512;
 
 #[derive(clap::Args)]
@@ -31,18 +31,18 @@ pub(crate) struct Options {
     /// Megabytes of messages, of each size
     #[arg(long, default_value_t = 256, value_parser = RangedU64ValueParser::<u64>::new().range(1..=WRITTEN_MEGABYTES_MAX))]
     megabytes: u64,
-    /// Where the ports of the cluster start; 7,000 above it are used
+    /// Base port of the cluster; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
 
-/// What was found of one kind of server with messages of one size.
+/// The results for one kind of server and one message size.
 struct Found {
     server: String,
     size: usize,
     replicas: u64,
     messages: usize,
-    /// While messages came, and from then until the end.
+    /// Octets written during delivery, and afterwards.
     during: u64,
     afterwards: u64,
 }
@@ -102,7 +102,7 @@ fn written(server: &Server) -> anyhow::Result<u64> {
     server.roots().iter().map(of).sum()
 }
 
-/// The same of all processes of this one that have ended.
+/// Octets written by all exited children of this process.
 fn written_by_ended() -> anyhow::Result<u64> {
     let usage = getrusage(UsageWho::RUSAGE_CHILDREN).context("ask what ended processes have used")?;
     let blocks = u64::try_from(usage.block_writes()).context("a number of blocks")?;
@@ -124,7 +124,7 @@ fn quiet(server: &Server) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// What a server may write now and then without being busy: marks, logs.
+/// Background writes that do not count as activity: marks and logs.
 const SMALL_BYTES: u64 = 256 << 10;
 
 impl Found {

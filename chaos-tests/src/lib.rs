@@ -1,7 +1,7 @@
-//! Faults on purpose: a deterministic simulator of the groups, clusters of real processes that get killed, disks that fail
-//! below them, machines on which a guide is walked, and what must hold whatever happens to them.
+//! Fault-injection tests: a deterministic simulator of the groups, clusters of real processes that get killed, failing disks
+//! below them, machines that run the commands of a guide, and the invariants that must hold throughout.
 //!
-//! Must not know: openraft, RocksDB. Of what is inside a node it names only the IMAP sessions, to run them in the simulator.
+//! Must not know: openraft, RocksDB. Of a node's internals it uses only the IMAP sessions, to run them in the simulator.
 
 pub mod campaign;
 pub mod clients;

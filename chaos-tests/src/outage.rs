@@ -1,10 +1,10 @@
-//! How long groups take no writes when the shelf or node fails that leads them (DESIGN D13).
+//! Measures failover time: how long groups accept no writes after their leader's shelf or node fails (DESIGN D13).
 //!
-//! The same harm is done again and again under a few clients, and each time it is measured how long it takes until every
-//! group has taken a message that was sent after it. No client may see an error or lose its connection, but one whose own
+//! The same fault is injected repeatedly while a few clients deliver. Each time, the test measures how long it takes until every
+//! group has accepted a message that was sent after the fault. No client may see an error or lose its connection, unless its own
 //! node is killed.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
 use std::fmt;
 use std::fs;
@@ -23,20 +23,20 @@ const SHAPE: Shape = Shape {
     groups: 8,
     accounts: 8,
 };
-/// Clients. Each sends to as many groups, all of them together to all.
+/// The number of clients. Each sends to an equal share of the groups, and together they cover all groups.
 const CLIENTS: u32 = 4;
-/// Between two messages of a client, while nothing is measured: the machine is to be idle for half of the time.
+/// Pause between a client's messages outside a measurement, so that the machine is idle half of the time.
 const PACE: Duration = Duration::from_millis(250);
-/// How long all is well before the next harm.
+/// Duration of the healthy phase before the next fault.
 const REST: Duration = Duration::from_millis(500);
-/// Nothing here is random but the faults of files, of which there are none.
+/// The seed affects only random file faults, which this test does not use.
 const SEED: u64 = 1;
 /// Width of a row of the histogram.
 const STEP_MS: u128 = 100;
 
 const _: () = assert!(SHAPE.accounts == SHAPE.groups && SHAPE.accounts.is_multiple_of(CLIENTS));
 
-/// What is done again and again.
+/// The fault that is injected repeatedly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Harm {
     /// The link of the shelf that leads most groups is cut.
@@ -50,18 +50,18 @@ pub enum Harm {
 /// What was measured.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    /// From each harm until every group had taken a message, in ascending order.
+    /// Time from each fault until every group had accepted a message, in ascending order.
     pub waits: Vec<Duration>,
-    /// How many of the groups, the system group among them, were led from where the harm was done, each time.
+    /// For each fault: how many groups, including the system group, had their leader at its target.
     pub led: Vec<usize>,
-    /// Messages taken, each recipient counted.
+    /// Messages accepted, counted per recipient.
     pub taken: u64,
-    /// Share of the machine's processors that was busy, in hundredths; what runs at a lower priority aside.
+    /// The machine's CPU usage in per cent, excluding processes with a lower priority.
     pub busy_percent: u64,
 }
 
 impl Report {
-    /// The wait that so many hundredths of all did not exceed.
+    /// Returns this percentile of the waits.
     #[must_use]
     pub fn percentile(&self, percent: usize) -> Duration {
         let at = (self.waits.len() * percent).div_ceil(100).max(1) - 1;
@@ -98,7 +98,7 @@ impl fmt::Display for Report {
     }
 }
 
-/// What clients and the one who does harm know of each other.
+/// State shared by the clients and the fault injector.
 struct Meter {
     state: Mutex<State>,
     changed: Condvar,
@@ -106,26 +106,26 @@ struct Meter {
 
 #[derive(Default)]
 struct State {
-    /// The last harm, until every client was answered.
+    /// The last fault, until every client has been answered.
     harm: Option<Done>,
-    /// How long each client waited after it, as far as it was answered.
+    /// How long each client waited after the fault, if it has been answered.
     waits: [Option<Duration>; CLIENTS as usize],
     taken: u64,
     is_over: bool,
     trouble: Option<String>,
 }
 
-/// When a harm was done.
+/// When a fault was injected.
 #[derive(Clone, Copy)]
 struct Done {
     /// Waits count from here.
     began: Instant,
-    /// What was sent before may have been taken in spite of it.
+    /// A message sent before this may have been accepted despite the fault.
     ended: Instant,
 }
 
 impl State {
-    /// Whether a client has yet to be answered since the last harm.
+    /// Whether a client has not been answered since the last fault.
     fn awaits(&self, client: usize) -> bool {
         self.harm.is_some() && self.waits[client].is_none()
     }
@@ -136,7 +136,7 @@ impl Meter {
         self.state.lock().expect("nobody panics with it")
     }
 
-    /// Does harm. From now on it counts when each client is answered, and those that pause go on at once.
+    /// Injects a fault, starts timing each client's next answer, and wakes the clients that are pausing.
     fn harm<T>(&self, harm: impl FnOnce() -> T) -> T {
         let began = Instant::now();
         let outcome = harm();
@@ -156,7 +156,7 @@ impl Meter {
         drop(self.changed.wait_timeout_while(self.state(), PACE, goes_on));
     }
 
-    /// Waits until all are, and says how long the last one waited.
+    /// Waits until all clients are answered, and returns the longest wait.
     fn end(&self) -> Result<Duration, String> {
         let state = self.state();
         let is_open = |state: &mut State| state.trouble.is_none() && state.waits.contains(&None);
@@ -172,7 +172,7 @@ impl Meter {
         }
     }
 
-    /// A client was answered for what it sent at `began`.
+    /// Records the answer to a message that a client sent at `began`.
     fn answered(&self, client: usize, began: Instant, recipients: u64) {
         let mut state = self.state();
         state.taken += recipients;
@@ -184,10 +184,10 @@ impl Meter {
     }
 }
 
-/// Does harm so many times, and measures each.
+/// Injects the fault `times` times, and measures each outage.
 ///
 /// # Errors
-/// What a client met, or what was lost or doubled. The cluster is kept then, and the text names it.
+/// A client's error, or a lost or duplicated message. The cluster is then preserved, and the text names it.
 ///
 /// # Panics
 /// When the cluster cannot be run at all.
@@ -240,7 +240,7 @@ pub fn run(harm: Harm, times: usize) -> Result<Report, String> {
     Ok(report)
 }
 
-/// One harm, and what ends it.
+/// Injects one fault and recovers from it.
 fn once(harm: Harm, cluster: &mut Cluster, meter: &Meter, report: &mut Report) -> Result<(), String> {
     let (node, led) = leader(cluster, (harm == Harm::Kill).then_some(SHAPE.nodes));
     report.led.push(led);
@@ -255,7 +255,7 @@ fn once(harm: Harm, cluster: &mut Cluster, meter: &Meter, report: &mut Report) -
             report.waits.push(meter.end()?);
             cluster.start_node(node);
             cluster.wait_until_up(node);
-            // It gets its share of the leaders back when all has been calm for a while.
+            // The node gets its share of the leaders back once the cluster has been stable for a while.
             let deadline = Instant::now() + PATIENCE;
             while leader(cluster, Some(node)).1 < SHAPE.groups as usize / usize::from(SHAPE.nodes) {
                 if Instant::now() > deadline {
@@ -270,17 +270,18 @@ fn once(harm: Harm, cluster: &mut Cluster, meter: &Meter, report: &mut Report) -
     let fault = meter.harm(|| shelf.inject(fault));
     report.waits.push(meter.end()?);
     if harm == Harm::LinkCut {
-        // Its node may not have noticed yet, and count it among those in use.
+        // The node may not have noticed yet, and may still count the shelf as in use.
         cluster.wait_for_shelf(node, 1, &["link-down"]);
     }
     shelf.end(fault);
-    // It would be tried again by itself, ever later since it fails again and again. It may be in use still.
+    // The node would retry by itself, but with growing backoff because the shelf keeps failing. The shelf may also still be in
+    // use.
     let _ = cluster.tool(&["shelf", "reopen", &format!("n{node}/shelf1")]);
     cluster.wait_for_shelf(node, 1, &["suspect", "healthy"]);
     Ok(())
 }
 
-/// The node that leads most groups, or the one that is asked for, and how many it leads.
+/// Returns the `wanted` node, or else the one that leads most groups, and the number of groups that it leads.
 fn leader(cluster: &Cluster, wanted: Option<u16>) -> (u16, usize) {
     let (status, _) = cluster.status();
     let leads = |node: &u16| {
@@ -292,9 +293,9 @@ fn leader(cluster: &Cluster, wanted: Option<u16>) -> (u16, usize) {
     (node, leads(&node))
 }
 
-/// A client: one message after the other to its accounts, and a look at the mail of the first.
+/// A client's loop: sends messages to its accounts one after the other, and reads the first account's mail.
 fn send(meter: &Meter, client: usize, (lmtp, imap): (u16, u16)) -> Result<(), Trouble> {
-    // Accounts are spread over the groups in the order in which they were made.
+    // Accounts are spread over the groups in creation order.
     let own = (1..=SHAPE.accounts).filter(|account| *account as usize % CLIENTS as usize == client);
     let to: Vec<String> = own.map(user).collect();
     let mut delivering = Smtp::connect(lmtp, Dialect::Lmtp)?;
@@ -319,7 +320,7 @@ fn user(account: u32) -> String {
     format!("user{account}@demo.test")
 }
 
-/// Every node has each message once.
+/// Checks that every node has each message once.
 fn count(cluster: &Cluster, taken: u64) -> Result<(), String> {
     for node in cluster.nodes() {
         let mut found = 0;
@@ -336,7 +337,7 @@ fn count(cluster: &Cluster, taken: u64) -> Result<(), String> {
     Ok(())
 }
 
-/// What the processors of this machine have done since it was started, in its own ticks.
+/// The machine's CPU time since boot, in ticks.
 struct Busy {
     busy: u64,
     all: u64,

@@ -1,10 +1,10 @@
-//! A cluster changes its programs while mail comes in: node by node from an older release to the one under test, back, and
-//! forward again. Then it is raised to the highest level, and the older release has to refuse what it cannot read any more.
+//! Tests a rolling upgrade under delivery load: from an older release to the one under test, back, and forward again. The cluster
+//! is then raised to the highest level, and the older release must refuse the data that it can no longer read.
 //!
-//! An older release is a directory with both of its programs. [`play_older`] makes one of the programs under test. A release
-//! that knows no levels cannot run beside a later one: there all nodes stop and start together.
+//! An older release is a directory with both of its programs. [`play_older`] simulates one with the programs under test. A
+//! release that knows no levels cannot run beside a later one, so in that case all nodes stop and start together.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,21 +20,21 @@ use tempfile::TempDir;
 use crate::campaign::{self, Counts, SHAPE, Violation, World};
 use crate::process::{self, Cluster, Programs};
 
-/// Decides what is sent.
+/// Seed for the messages.
 const SEED: u64 = 1;
-/// Where the older release is started again at the end.
+/// The node on which the older release is started again at the end.
 const LAST_NODE: u16 = SHAPE.nodes;
 
-/// What an upgrade was like.
+/// The results of an upgrade.
 #[derive(Clone, Debug)]
 pub struct Report {
-    /// The highest level that the older release knows; none for one of before there were levels.
+    /// The highest level that the older release knows; `None` if it predates levels.
     pub older_knows: Option<u64>,
     /// The level of the cluster in the end.
     pub level: u64,
-    /// From the first program that changed until the last one served.
+    /// The time from the first program change until the last node served.
     pub took: Duration,
-    /// What clients did and met meanwhile.
+    /// Counts of client operations and outcomes during the upgrade.
     pub counts: Counts,
 }
 
@@ -48,21 +48,21 @@ impl fmt::Display for Report {
     }
 }
 
-/// Makes an older release of the programs under test: its nodes know a level less. It lasts as long as the directory.
+/// Simulates an older release with the programs under test: its nodes know one level less. It lasts as long as the directory.
 ///
 /// # Panics
-/// When there is no such level, or no file can be made beside the programs.
+/// When there is no such level, or no file can be created beside the programs.
 #[must_use]
 pub fn play_older() -> TempDir {
     let newer = process::directory();
     let dir = tempfile::Builder::new().prefix("older-").tempdir_in(&newer);
     let dir = dir.expect("a directory can be made beside the programs");
-    // A demo looks for the node's program beside its own file, wherever a symbolic link to that is.
+    // A demo looks for the node's program beside its own executable, after resolving symbolic links.
     fs::hard_link(newer.join("holdfast"), dir.path().join("holdfast")).expect("it is on the same disk");
     let knows = Level::KNOWN.0.checked_sub(1).expect("there are two levels");
     let script = format!("#!/bin/sh\nexec \"${{0%/*}}/../holdfast-node\" --knows-level {knows} \"$@\"\n");
-    // The shell writes it. A process that another test starts at this moment could hold a file open that is written here, and
-    // nobody could run that.
+    // Let a shell write the script. If this process wrote it, a process that another test starts at the same moment could inherit
+    // the open file, and the script could then not be executed.
     let mut write = Command::new("sh");
     write.args(["-c", r#"printf %s "$1" >"$0" && chmod 755 "$0""#]);
     let written = write.arg(dir.path().join("holdfast-node")).arg(script).status();
@@ -70,10 +70,12 @@ pub fn play_older() -> TempDir {
     dir
 }
 
-/// Founds a cluster with the release in the directory `older`, and takes it to the programs under test, as the module says.
+/// Bootstraps a cluster with the release in the directory `older`, and upgrades it to the programs under test: forward, back, and
+/// forward again.
 ///
 /// # Errors
-/// What clients or the cluster lost, or met without a reason. The cluster's directory is kept then, and the text names it.
+/// Data loss, or an unjustified error in a client or the cluster. The cluster's directory is then preserved, and the text names
+/// it.
 ///
 /// # Panics
 /// When a node or the operator's tool does not do what it should.
@@ -138,8 +140,8 @@ impl Upgrade<'_> {
         println!("{:3} s  {what}", self.started.elapsed().as_secs());
     }
 
-    /// Installs a release that knows levels up to `knows`, and restarts one node after the other. The level of the cluster stays,
-    /// so that there is a way back.
+    /// Installs a release that knows levels up to `knows`, and restarts the nodes one by one. The cluster's level does not
+    /// change, so a rollback remains possible.
     fn change_each(&mut self, release: &Programs, knows: u64) -> Result<(), Violation> {
         self.cluster.install(release);
         for node in self.cluster.nodes() {
@@ -179,8 +181,8 @@ impl Upgrade<'_> {
         self.cluster.wait_until_whole();
     }
 
-    /// Starts the older release on shelves that it cannot read any more. It refuses them and leaves every byte as it is, and the
-    /// newer release goes on with them.
+    /// Starts the older release on shelves that it can no longer read. It must refuse them without changing a byte, and the newer
+    /// release must still work with them.
     fn try_older(&mut self, node: u16) {
         self.stop(node);
         let shelves = (1..=SHAPE.shelves).map(|shelf| self.cluster.node_dir(node).join(format!("shelf{shelf}")));
@@ -202,7 +204,7 @@ impl Upgrade<'_> {
         self.say(&format!("n{node} serves again"));
     }
 
-    /// A program that knows levels ends, and names the release that is needed.
+    /// A program that knows levels must exit and name the required release.
     fn assert_refuses_to_start(&mut self, node: u16) {
         let status = self.cluster.told(&["upgrade", "status"]);
         let needed = status["program"]
@@ -214,7 +216,7 @@ impl Upgrade<'_> {
         assert!(said.contains(&wanted), "{wanted:?} is not said: {said}");
     }
 
-    /// One that knows none runs on beside other nodes, without its shelves.
+    /// A program that knows no levels keeps running beside other nodes, without its shelves.
     fn assert_starts_without_shelves(&mut self, node: u16) {
         self.cluster.start_node(node);
         for shelf in 1..=SHAPE.shelves {
@@ -251,7 +253,7 @@ fn contents(dirs: &[PathBuf]) -> Contents {
     found
 }
 
-/// What is new, gone or changed.
+/// Returns the paths that were added, removed or changed.
 fn differences<'c>(before: &'c Contents, after: &'c Contents) -> BTreeSet<&'c PathBuf> {
     let all = before.keys().chain(after.keys());
     all.filter(|path| before.get(*path) != after.get(*path)).collect()

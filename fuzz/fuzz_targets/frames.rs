@@ -1,4 +1,4 @@
-//! Any bytes as what another node sends: requests, with the entries, payloads and blobs behind them, and replies.
+//! Fuzzes the frames from other nodes: requests with their entries, payloads and blobs, and replies.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,5 +1,4 @@
-//! Any octets as an IMAP client's side of a connection: no panic, bounded input, and events that do not depend on how the
-//! octets were cut into packets.
+//! Fuzzes the input of an IMAP server. Checks for no panic, bounded input, and events that do not depend on packet boundaries.
 #![no_main]
 
 use imap_wire::limits::{AppendLimit, INPUT_BYTES_MAX};
@@ -17,7 +16,7 @@ fuzz_target!(|input: &[u8]| {
         _ => SessionState::Logout,
     };
     let packets = events_of(state, octets.chunks(usize::from(*cut).max(1)));
-    // Where a NUL ends a message, the octets before it in its packet are not handed on.
+    // If a NUL ends a message, the octets before it in the same packet are not passed on.
     if !octets.contains(&0) {
         let single = events_of(state, octets.chunks(1));
         assert_eq!(packets, single);
@@ -38,7 +37,7 @@ fn events_of<'o>(state: SessionState, packets: impl Iterator<Item = &'o [u8]>) -
     events
 }
 
-/// Takes all events that there are; chunks of a message are joined, every message is accepted.
+/// Drains all pending events. Joins the chunks of a message, and accepts every message.
 fn drain(machine: &mut ImapServer, events: &mut Vec<Event>) {
     while let Some(event) = machine.poll() {
         match &event {

@@ -1,18 +1,18 @@
-//! Any bytes as a message: one structure however they are cut, ranges inside the message, sections that fit together,
-//! forms that IMAP's grammar allows, and bounded memory. Time is bounded by libFuzzer's own limit.
+//! Fuzzes message parsing. Checks that the structure does not depend on chunk boundaries, ranges lie inside the message, sections
+//! are consistent, output follows IMAP's grammar, and memory is bounded. libFuzzer's own timeout bounds the time.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
 use mail_message::{Completion, FieldReader, SearchScope, SentDate, StructureRow, TextSearch, decode_text, fold, unfold};
 
-// What must hold for any message, as the crate's own tests say it.
+// The invariants for any message, shared with the crate's own tests.
 #[path = "../../node/crates/mail-message/tests/suite/support/mod.rs"]
 #[expect(dead_code, reason = "those tests need more of it")]
 mod support;
 
 fuzz_target!(|message: &[u8]| {
     let structure = support::check(message);
-    // As a record it is damaged, or legal.
+    // Decoded as a stored record, the input is either rejected or valid.
     if let Ok(row) = StructureRow::decode(message) {
         assert_eq!(row.structure.check(), Ok(()));
         assert_eq!(

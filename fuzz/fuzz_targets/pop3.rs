@@ -1,11 +1,11 @@
-//! Any bytes as a POP3 client's side of a connection, and as a message that it retrieves: no panic, and what is said and
-//! deleted does not depend on how the bytes were cut.
+//! Fuzzes the input of a POP3 server, and a message that the client retrieves. Checks for no panic, and that replies and
+//! deletions do not depend on packet boundaries.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
 use pop3_wire::{AuthPolicy, Config, Machine, Tls};
 
-// A machine with a maildrop behind it, as the crate's own transcripts use it.
+// The state machine and maildrop of the crate's own transcript tests.
 #[path = "../../node/crates/pop3-wire/tests/wire/harness.rs"]
 #[allow(dead_code, reason = "the transcripts use all of it")]
 mod harness;
@@ -16,7 +16,7 @@ fuzz_target!(|input: &[u8]| {
     let [kind, cut, split, bytes @ ..] = input else { return };
     let (message, bytes) = bytes.split_at(usize::from(*split).min(bytes.len()));
     let config = Config {
-        // Bytes in clear behind a STLS that is accepted are dropped, and how many those are is up to the packets.
+        // Plaintext after an accepted STLS is dropped, and its amount depends on the packet boundaries.
         tls: if kind & 1 == 0 { Tls::Absent } else { Tls::Active },
         passwords: if kind & 2 == 0 {
             AuthPolicy::Offered
@@ -35,7 +35,7 @@ fuzz_target!(|input: &[u8]| {
     assert_eq!(packets, run(&config, message, &bytes, 1));
 });
 
-/// Everything that shows outside of one connection.
+/// Returns everything that is externally observable about one connection.
 fn run(config: &Config, message: &[u8], bytes: &[u8], cut: usize) -> impl PartialEq + std::fmt::Debug + use<> {
     let mut session = Session::new(config.clone(), &[message, b"Subject: b\r\n\r\n.\r\n"]);
     let mut said = Vec::new();

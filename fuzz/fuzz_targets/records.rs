@@ -1,4 +1,4 @@
-//! Any bytes as what a disk gives back: records of shelves, of replicas, of mail groups and of the directory.
+//! Fuzzes the decoding of on-disk records of shelves, replicas, mail groups and the directory.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

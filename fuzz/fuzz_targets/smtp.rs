@@ -1,11 +1,11 @@
-//! Any bytes as a client's side of an SMTP, submission or LMTP connection: no panic, and what is said, delivered and
-//! refused does not depend on how the bytes were cut.
+//! Fuzzes the input of an SMTP, submission or LMTP server. Checks for no panic, and that replies, deliveries and rejections do
+//! not depend on packet boundaries.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
 use smtp_wire::{AuthPolicy, Config, Machine, Profile, Tls};
 
-// A machine with a session that answers it, as the crate's own transcripts use it.
+// The state machine and session of the crate's own transcript tests.
 #[path = "../../node/crates/smtp-wire/tests/wire/harness.rs"]
 #[allow(dead_code, reason = "the transcripts use all of it")]
 mod harness;
@@ -18,7 +18,7 @@ fuzz_target!(|input: &[u8]| {
         profile: [Profile::Smtp, Profile::Submission, Profile::Lmtp][usize::from(kind % 3)],
         host: "n1.demo.test".to_owned(),
         message_bytes_max: 300,
-        // Bytes in clear behind a STARTTLS that is accepted are dropped, and how many those are is up to the packets.
+        // Plaintext after an accepted STARTTLS is dropped, and its amount depends on the packet boundaries.
         tls: if kind & 64 == 0 { Tls::Absent } else { Tls::Active },
         auth: if kind & 128 == 0 {
             AuthPolicy::Offered
@@ -30,7 +30,7 @@ fuzz_target!(|input: &[u8]| {
     assert_eq!(packets, run(&config, bytes, 1));
 });
 
-/// Everything that shows outside of one connection.
+/// Returns everything that is externally observable about one connection.
 fn run(config: &Config, bytes: &[u8], cut: usize) -> impl PartialEq + std::fmt::Debug + use<> {
     let mut session = Session::new(config.clone());
     let mut said = String::new();

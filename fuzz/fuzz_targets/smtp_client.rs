@@ -1,5 +1,5 @@
-//! Any bytes as a server's side of an SMTP connection, and as the message: no panic, one outcome for each recipient, no bare CR
-//! or LF, and nothing in clear text that needs TLS.
+//! Fuzzes the SMTP client with arbitrary server replies and message contents. Checks for no panic, one outcome for each
+//! recipient, no bare CR or LF, and no plaintext where TLS is required.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,5 +1,5 @@
-//! Any text as the SPF record of a domain, followed by further lines of a zone: no panic, a bounded number of questions, and a
-//! term outside the grammar makes any record a permanent error.
+//! Fuzzes a domain's SPF record and further lines of its zone. Checks for no panic and a bounded number of DNS queries, and that
+//! an invalid term makes any record a permanent error.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
@@ -22,7 +22,7 @@ fuzz_target!(|input: &[u8]| {
     let (result, asked) = check("");
     assert_ne!(result, "none");
     assert!(asked.len() <= 1 + SPF_TERMS_MAX * (1 + SPF_HOSTS_MAX));
-    // Unless the other lines make the look-up of the record fail.
+    // Skip this check if the other lines make the lookup of the record fail.
     if (result, asked.len()) != ("temperror", 1) {
         assert_eq!(check(" ip4:192.0.2.1/").0, "permerror");
     }

@@ -1,16 +1,16 @@
-//! What happens to a mailbox while its clients are away. One message in twenty changes, all over the mailbox: two fifths of the
-//! changes are new messages, two fifths are messages that were read, and one fifth are expunged ones.
+//! The changes to a mailbox while its clients are offline. They affect 5% of the messages, spread over the mailbox: 40% of the
+//! changes are new messages, 40% mark a message as read, and 20% are expunges.
 //!
-//! Invariant: the changes go by UID, and UIDs begin at 1 without gaps. Messages with odd UIDs are unseen (`fill`).
+//! Invariant: changes address messages by UID, and UIDs start at 1 without gaps. Messages with odd UIDs are unseen (`fill`).
 
 use crate::imap::Client;
 use crate::limits::FILL_BATCH;
 use crate::message::Stock;
 
-/// Of so many messages, one is expunged, two are read, and two come.
+/// For each `STRIDE` messages, one is expunged, two are read, and two arrive.
 pub(super) const STRIDE: usize = 100;
 
-/// What a mailbox holds, or a client's copy of it.
+/// The message counts of a mailbox, or of a client's copy of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Counts {
     pub(super) messages: usize,

@@ -12,7 +12,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::limits::CLIENT_READ_BYTES;
 
-/// Runs `client`, which connects to the address that it is given. Also returns the octets that have passed in both directions.
+/// Runs `client` with the relay's address. Returns its result and the total octets relayed in both directions.
 pub(super) async fn metered<T>(
     server: SocketAddr,
     client: impl AsyncFnOnce(SocketAddr) -> anyhow::Result<T>,
@@ -26,7 +26,7 @@ pub(super) async fn metered<T>(
         tokio::select! {
             done = &mut client => return Ok((done?, octets.get())),
             accepted = listener.accept() => relays.push(relay(accepted?.0, server, &octets)),
-            // The client tells if a connection has failed.
+            // The client itself reports failed connections.
             Some(_) = relays.next() => {}
         }
     }

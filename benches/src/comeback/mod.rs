@@ -1,8 +1,8 @@
-//! `bench comeback`: what it costs a client to catch up with a large mailbox after a month, in time and in octets.
+//! `bench comeback`: the time and traffic that a client needs to resynchronize a large mailbox after a month offline.
 //!
-//! Each client first makes its copy of the mailbox. Then messages are read and expunged, the servers start anew with their clocks a
-//! month ahead, and new mail comes. So the servers have to remember the expunges for the whole month. Before each turn the server
-//! starts anew, with nothing of its files in memory. A client that ends up with a wrong copy ends the run.
+//! Each client first copies the mailbox. Then messages are read and expunged, the servers restart with their clocks a month
+//! ahead, and new mail arrives. The servers must therefore remember the expunges for the whole month. Before each turn the server
+//! restarts with a cold page cache. The run fails if a client ends up with a wrong copy.
 
 mod changes;
 mod meter;
@@ -34,7 +34,7 @@ const ACCOUNT: usize = 1;
 pub(crate) struct Options {
     #[command(flatten)]
     turns: turns::TurnOptions,
-    /// Messages of the mailbox, in whole hundreds; one in twenty changes
+    /// Messages in the mailbox, a multiple of 100; one in twenty changes
     #[arg(long, default_value_t = 100_000,
           value_parser = RangedU64ValueParser::<usize>::new().range(STRIDE as u64..=MAILBOX_MESSAGES_MAX))]
     messages: usize,
@@ -84,12 +84,12 @@ struct Comeback<'a> {
     bench: Bench,
     changes: Changes,
     programs: &'a [Program],
-    /// Below it are the directories of the clients.
+    /// Parent of the clients' directories.
     copies: &'a Path,
 }
 
 impl Comeback<'_> {
-    /// Where a client has what it knew of a server when it went away.
+    /// Returns the directory with the client's state for a server, as it was when the client went offline.
     fn copy_of(&self, program: Program, server: usize) -> PathBuf {
         self.copies.join(format!("{}-{server}", program.name()))
     }
@@ -101,7 +101,7 @@ impl Comeback<'_> {
         for server in &mut self.bench.servers {
             server.restart_with(later.clone())?;
         }
-        // The nodes drop what has become too old meanwhile.
+        // Let the nodes sweep expired data.
         sleep(mailstore::limits::SWEEP_EVERY);
         let stock = Stock::of(Kind::Conversations, SHORT_MESSAGE_BYTES);
         for server in &mut self.bench.servers {
@@ -111,7 +111,7 @@ impl Comeback<'_> {
                 client.log_out().await
             })?;
             server.settle()?;
-            // The first start writes what the write-ahead log holds to new files, and those are in memory afterwards.
+            // The first start flushes the write-ahead log to new files, which stay in the page cache.
             server.restart(false)?;
         }
         Ok(())
@@ -138,7 +138,7 @@ impl Comeback<'_> {
         client.log_out().await
     }
 
-    /// Returns the octets that it took.
+    /// Returns the octets transferred.
     fn turn(&mut self, which: Which, findings: &mut Findings) -> anyhow::Result<usize> {
         let program = self.programs[which.cell];
         let (before, dir) = (self.copy_of(program, which.server), self.copies.join("turn"));
@@ -149,7 +149,7 @@ impl Comeback<'_> {
         let mut octets = 0;
         let turn = self.bench.turn(which, async |server| {
             let started = Instant::now();
-            // With several nodes it is another one than at the first visit.
+            // With several nodes, this is a different node than at the first visit.
             let address = server.imap[server.imap.len() - 1];
             ((), octets) = metered(address, async |relay| program.visit(relay, &dir).await).await?;
             let took = started.elapsed();

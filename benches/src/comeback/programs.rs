@@ -1,5 +1,5 @@
-//! The clients that come back. Each keeps what it knows of INBOX in a directory, so that a copy of the directory can come back
-//! again in each round.
+//! The clients that resynchronize. Each stores its INBOX state in a directory, so that every round can start from a copy of that
+//! directory.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -14,7 +14,7 @@ use super::changes::{Changes, Counts};
 use super::{ACCOUNT, log_in};
 use crate::imap::Answer;
 
-/// Files in the directory of a client: what it has to remember, and what it found at its last visit.
+/// Files in a client's directory: its saved state, and the result of its last visit.
 const MEMORY: &str = "memory";
 const FOUND: &str = "found";
 
@@ -49,12 +49,12 @@ impl Program {
 
     /// Copies the directory of a client.
     pub(super) async fn copy(self, from: &Path, to: &Path) -> anyhow::Result<()> {
-        // mbsync renames messages and replaces its state, so hard links do.
+        // mbsync renames messages and replaces its state file, so hard links are sufficient.
         let how = if self == Self::Mbsync { "-al" } else { "-a" };
         succeed(Command::new("cp").arg(how).arg(from).arg(to)).await.map(drop)
     }
 
-    /// Fails unless the client has learnt all changes at its last visit.
+    /// Fails unless the client received all changes at its last visit.
     pub(super) fn check(self, dir: &Path, changes: Changes) -> anyhow::Result<()> {
         let Counts { messages, unseen } = changes.result();
         let (what, wanted) = match self {
@@ -103,7 +103,7 @@ fn vanished(answer: &Answer) -> usize {
     sets.flat_map(|set| set.split(',')).count()
 }
 
-/// Without compression, which Dovecot does not offer as it comes.
+/// Runs without compression, which Dovecot does not offer by default.
 async fn mbsync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let (host, port, inbox) = (server.ip(), server.port(), dir.join("INBOX"));
     let text = format!(
@@ -120,7 +120,7 @@ async fn mbsync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     succeed(command.arg("--config").arg(file).arg("inbox")).await.map(drop)
 }
 
-/// The number of messages, and that of unseen ones.
+/// Returns the total and unseen message counts.
 fn count_maildir(maildir: &Path) -> anyhow::Result<String> {
     let (mut messages, mut unseen) = (0, 0);
     for entry in fs::read_dir(maildir.join("cur"))?.chain(fs::read_dir(maildir.join("new"))?) {
@@ -138,7 +138,7 @@ async fn evolution(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     Ok(fs::write(dir.join(FOUND), succeed(&mut command).await?)?)
 }
 
-/// The standard output of a command that has to end with 0.
+/// Runs a command and returns its standard output. Fails on a non-zero exit status.
 async fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let output = command.stdin(Stdio::null()).kill_on_drop(true).output().await?;
     let said = String::from_utf8_lossy(&output.stderr);

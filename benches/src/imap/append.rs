@@ -1,5 +1,5 @@
-//! APPEND (RFC 3501 section 6.3.11), several at once: pipelined, or as one command (MULTIAPPEND, RFC 3502). Messages do
-//! not wait for leave (LITERAL+, RFC 7888).
+//! Batched APPEND (RFC 3501 section 6.3.11): pipelined, or as one command (MULTIAPPEND, RFC 3502). Messages are sent as
+//! non-synchronizing literals (LITERAL+, RFC 7888).
 
 use std::ops::Range;
 
@@ -7,8 +7,8 @@ use super::Client;
 use crate::message::Stock;
 
 impl Client {
-    /// Appends messages to INBOX: one command for all of them with `is_multi`, else one for each, sent without waiting
-    /// for the one before. Every other message is `\Seen`. Returns once all are acknowledged.
+    /// Appends messages to INBOX: in one command if `is_multi`, otherwise with one pipelined command each. Every other message is
+    /// `\Seen`. Returns once all are acknowledged.
     pub(crate) async fn append(&mut self, stock: &Stock, numbers: Range<usize>, is_multi: bool) -> anyhow::Result<()> {
         let (mut octets, mut text, mut tag) = (Vec::new(), Vec::new(), self.next_tag());
         octets.extend_from_slice(format!("{tag} APPEND INBOX").as_bytes());

@@ -1,10 +1,10 @@
-//! One IMAP client (RFC 3501) for all measurements: it sends commands, reads replies to their end, and counts.
+//! The IMAP client (RFC 3501) of all benchmarks. It sends commands, reads whole replies, and counts them.
 //!
 //! Invariants
-//! - A command that is not answered with OK is an error, and so is a reply that does not come in time.
-//! - What a reply holds is read to the last octet and thrown away, so that the client costs little beside the server.
+//! - A reply other than OK is an error, and so is a timeout.
+//! - Reply data is read completely and discarded, so that the client costs little compared with the server.
 //!
-//! Must not know: which server it speaks with.
+//! Must not know: which server it talks to.
 
 mod append;
 mod reply;
@@ -40,7 +40,7 @@ pub(crate) struct Client {
     tags: u32,
 }
 
-/// What came up to a tagged reply.
+/// The responses received up to a tagged reply.
 #[derive(Debug, Default)]
 pub(crate) struct Answer {
     /// Untagged FETCH replies.
@@ -52,7 +52,7 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    /// The number in front of a word, as in `* 23 EXISTS`.
+    /// Returns the number before a word, as in `* 23 EXISTS`.
     pub(crate) fn number(&self, word: &str) -> Option<u64> {
         self.lines.iter().rev().find_map(|line| {
             let number = line.strip_prefix("* ")?.strip_suffix(word)?;
@@ -60,7 +60,7 @@ impl Answer {
         })
     }
 
-    /// What comes after a word, as after `* SEARCH`.
+    /// Returns the text after a word, such as `* SEARCH`.
     pub(crate) fn after(&self, word: &str) -> Option<&str> {
         self.lines
             .iter()
@@ -74,7 +74,7 @@ impl Client {
         Self::connect_from(None, address, how).await
     }
 
-    /// The same, from an address of this machine.
+    /// Connects from the given local address and reads the greeting.
     pub(crate) async fn connect_from(from: Option<SocketAddr>, address: SocketAddr, how: &How) -> anyhow::Result<Self> {
         let connected = timeout(ANSWER_WITHIN, Stream::connect(from, address, how)).await;
         let connected = connected.with_context(|| format!("{address} takes no connection"))?;
@@ -89,13 +89,13 @@ impl Client {
         Ok(client)
     }
 
-    /// Logs in as one of the accounts, from 1.
+    /// Logs in to an account. Accounts are numbered from 1.
     pub(crate) async fn log_in(&mut self, account: usize) -> anyhow::Result<()> {
         let command = format!("LOGIN user{account}@demo.test demo");
         self.run(&command).await.map(drop)
     }
 
-    /// Ends the session in order.
+    /// Logs out cleanly.
     pub(crate) async fn log_out(mut self) -> anyhow::Result<()> {
         self.run("LOGOUT").await.map(drop)
     }
@@ -107,7 +107,7 @@ impl Client {
         Ok(offered.split(' ').any(|word| word == capability))
     }
 
-    /// One command, from its name to before its line end.
+    /// Runs one command, given without tag and line ending.
     pub(crate) async fn run(&mut self, command: &str) -> anyhow::Result<Answer> {
         let tag = self.next_tag();
         self.send(format!("{tag} {command}\r\n").as_bytes()).await?;
@@ -115,7 +115,7 @@ impl Client {
         answer.with_context(|| format!("command {:?}", command.chars().take(60).collect::<String>()))
     }
 
-    /// The tag of the next command, for those who write commands themselves.
+    /// Returns the tag of the next command, for callers that write commands themselves.
     pub(crate) fn next_tag(&mut self) -> String {
         self.tags += 1;
         format!("a{}", self.tags)
@@ -130,7 +130,7 @@ impl Client {
         sent.with_context(|| format!("write to {}", self.address))
     }
 
-    /// Reads up to the line that starts with `start`. Every tagged reply on the way has to be OK.
+    /// Reads up to the line that starts with `start`. Every tagged reply before it must be OK.
     pub(crate) async fn wait_for(&mut self, start: &str) -> anyhow::Result<Answer> {
         let mut answer = Answer::default();
         loop {
@@ -158,7 +158,7 @@ impl Client {
     }
 
     async fn read_more(&mut self) -> anyhow::Result<()> {
-        // A session that waits for news should not hold a large buffer.
+        // An idle session should not hold a large buffer.
         self.buffer.reserve(if self.buffer.is_empty() {
             2 << 10
         } else {
@@ -172,7 +172,7 @@ impl Client {
     }
 }
 
-/// Whether this is the line that was waited for.
+/// Returns whether this is the awaited line.
 fn take_line(line: &[u8], start: &str, answer: &mut Answer) -> anyhow::Result<bool> {
     let text = String::from_utf8_lossy(line);
     let text = text.trim_end();
@@ -189,10 +189,10 @@ fn take_line(line: &[u8], start: &str, answer: &mut Answer) -> anyhow::Result<bo
     Ok(is_last)
 }
 
-/// Messages in the INBOXes of all accounts of a server: what was acknowledged has to be there.
+/// Counts the messages in the INBOXes of all accounts, to verify that no acknowledged message is missing.
 ///
 /// # Errors
-/// When an account cannot be asked.
+/// When an account cannot be queried.
 pub(crate) async fn count_inboxes(server: &Server) -> anyhow::Result<u64> {
     let mut sum = 0;
     for account in 1..=ACCOUNTS {
@@ -210,7 +210,7 @@ pub(crate) async fn count_inboxes(server: &Server) -> anyhow::Result<u64> {
     Ok(sum)
 }
 
-/// What is trusted when connecting over TLS: the certificate in this file, and what it has signed.
+/// Returns TLS settings that trust the certificate in this file and those that it has signed.
 pub(crate) fn tls(certificate: &Path) -> anyhow::Result<How> {
     Ok(How::Tls(Tls::trusting(certificate)?))
 }

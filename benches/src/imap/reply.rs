@@ -1,30 +1,29 @@
-//! Where replies end: lines, and the literals in them (RFC 3501 section 4.3).
+//! Finds reply boundaries: lines, and the literals in them (RFC 3501 section 4.3).
 
 use memchr::memchr;
 
-/// What stands at the beginning of the bytes at hand.
+/// The kind of part at the start of the buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
     /// A reply of one line.
     Whole,
     /// The last piece of an untagged FETCH.
     Fetch,
-    /// A piece of a reply that goes on.
+    /// A piece of an unfinished reply.
     Inside,
 }
 
-/// Finds one part after the other.
+/// Splits the input into parts.
 #[derive(Default)]
 pub(super) struct Scanner {
     /// Octets of a literal that are still to come.
     literal: usize,
-    /// The reply has begun before what is at hand, and whether it is a FETCH.
+    /// `Some` if a reply began in earlier input. The value is whether it is a FETCH.
     begun: Option<bool>,
 }
 
 impl Scanner {
-    /// The next part in `bytes`, which start where the last part ended, and its length; `None` when more have to be
-    /// read.
+    /// Returns the next part and its length, or `None` if more input is needed. `bytes` must start where the last part ended.
     pub(super) fn next(&mut self, bytes: &[u8]) -> Option<(Part, usize)> {
         if self.literal > 0 {
             let length = self.literal.min(bytes.len());
@@ -70,7 +69,7 @@ fn literal_bytes(line: &[u8]) -> Option<usize> {
 mod tests {
     use super::*;
 
-    /// All parts of `text`, which comes `step` octets at a time.
+    /// Returns all parts of `text`, fed in `step` octets at a time.
     fn parts(text: &str, step: usize) -> Vec<Part> {
         let (mut scanner, mut parts) = (Scanner::default(), Vec::new());
         let (mut at, mut end) = (0, 0);

@@ -1,4 +1,4 @@
-//! The octets of a connection, with TLS around them or without.
+//! The byte stream of a connection, with or without TLS.
 
 use std::io;
 use std::net::SocketAddr;
@@ -19,7 +19,7 @@ use tokio_rustls::client::TlsStream;
 
 use super::How;
 
-/// What is trusted over TLS. Sessions are not resumed: every connection is a whole handshake.
+/// The TLS trust settings. Session resumption is off, so every connection does a full handshake.
 #[derive(Clone)]
 pub(crate) struct Tls(TlsConnector);
 

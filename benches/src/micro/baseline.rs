@@ -48,7 +48,7 @@ impl Baseline {
         self.0.iter().map(|(name, count)| (name.as_str(), *count))
     }
 
-    /// With the counts of `newer` in place of its own.
+    /// Returns a copy in which the counts of `newer` take precedence.
     pub(super) fn with(&self, newer: &Self) -> Self {
         let mut counts = self.0.clone();
         counts.extend(newer.0.clone());
@@ -72,7 +72,7 @@ impl Baseline {
     }
 }
 
-/// `now` over `before`; `None` where there is nothing to divide by.
+/// Returns `now / before`, or `None` if `before` is zero.
 pub(super) fn times(before: u64, now: u64) -> Option<f64> {
     #[expect(clippy::cast_precision_loss, reason = "numbers of instructions")]
     let times = now as f64 / before as f64;

@@ -19,7 +19,7 @@ use crate::limits::{GROUPS, HEAD_BYTES, START_WITHIN};
 
 type Node = Replicator<SimTypes>;
 
-/// Keeps the last command in one row.
+/// A state machine that stores the last command in one row.
 struct OneRow;
 
 impl StateMachine for OneRow {
@@ -49,7 +49,7 @@ impl Clock for VirtualClock {
     }
 }
 
-/// From one node to all of them.
+/// The transport from one node to all nodes.
 struct Wire(NodeId, Arc<OnceLock<Vec<Node>>>);
 
 impl Transport for Wire {
@@ -109,7 +109,7 @@ async fn start_node(number: u8, all: Arc<OnceLock<Vec<Node>>>) -> anyhow::Result
     Ok(node)
 }
 
-/// Repeats `work` at one node of a cluster that has come to rest.
+/// Repeats `work` at one node of a settled cluster.
 fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyhow::Result<()> {
     simulation::run(1, async {
         let all = Arc::new(OnceLock::new());
@@ -124,7 +124,7 @@ fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyh
                 "group {group} takes no level"
             );
             for node in nodes {
-                // A leader may be handing over: the next look tells.
+                // A leadership transfer may be in progress. The next iteration checks again.
                 let _ = node.take_up_level(group, Level::KNOWN).await;
             }
             simulation::sleep(Duration::from_millis(20)).await;
@@ -158,7 +158,7 @@ pub(super) fn read(times: usize) -> anyhow::Result<()> {
     })
 }
 
-/// A second in which nobody asks anything.
+/// One idle second.
 pub(super) fn idle(times: usize) -> anyhow::Result<()> {
     repeat(times, async |_| {
         simulation::sleep(Duration::from_secs(1)).await;

@@ -1,9 +1,7 @@
-//! `bench micro`: instructions of the hot paths, each by itself, counted by valgrind and compared with what they were when
-//! the baseline was written. Times differ from run to run and machine to machine; these hardly do, so that a change that
-//! makes a path dearer is seen.
+//! `bench micro`: counts the instructions of each hot path with valgrind and compares them with the baseline. Unlike times, these
+//! counts hardly vary between runs and machines, so they reveal regressions.
 //!
-//! A path is run some times and twice as often, each in a process of its own; the difference is what the additional runs
-//! took, without what it takes to start.
+//! Each path runs N times in one process and 2N times in another. The difference is the cost of N runs without the startup cost.
 
 mod baseline;
 mod groups;
@@ -20,13 +18,13 @@ use crate::report::table;
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
-    /// Write what is found as the new baseline
+    /// Write the results as the new baseline
     #[arg(long)]
     update: bool,
     /// Only this path
     #[arg(long, value_name = "NAME")]
     path: Option<String>,
-    /// Run the path so often and count nothing: for a profiler
+    /// Run the path this many times without counting, for a profiler
     #[arg(long, value_name = "NUMBER", requires = "path")]
     times: Option<usize>,
 }
@@ -59,7 +57,7 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
     before.ensure_not_dearer(&counts)
 }
 
-/// Of one process that runs a path so often.
+/// Counts the instructions of one process that runs a path `times` times.
 fn instructions(path: &str, times: usize) -> anyhow::Result<u64> {
     let own = std::env::current_exe().context("find this program")?;
     let output = Command::new("valgrind")
@@ -78,7 +76,7 @@ fn instructions(path: &str, times: usize) -> anyhow::Result<u64> {
     counted(&said).with_context(|| format!("valgrind does not say how many instructions it saw:\n{said}"))
 }
 
-/// From a line such as `==1== I refs: 1,234`.
+/// Parses a line such as `==1== I refs: 1,234`.
 fn counted(said: &str) -> Option<u64> {
     let (_, number) = said
         .lines()

@@ -1,4 +1,4 @@
-//! The hot paths: what a node does for each message or command, cut where one part hands over to the next.
+//! The hot paths: a node's work for each message or command, split at component boundaries.
 
 use std::hint::black_box;
 use std::time::Instant;
@@ -18,11 +18,11 @@ use super::{groups, store};
 use crate::limits::{BLOB_BYTES, HEAD_BYTES, MESSAGE_BYTES};
 use crate::message::Stock;
 
-/// One of them.
+/// One hot path.
 pub(super) struct Path {
     pub(super) name: &'static str,
     pub(super) what: &'static str,
-    /// Runs that are counted: enough for the start of the program to matter little.
+    /// Runs to count: enough to make the startup cost negligible.
     pub(super) times: usize,
     pub(super) run: fn(usize) -> anyhow::Result<()>,
 }
@@ -121,7 +121,7 @@ pub(super) const PATHS: &[Path] = &[
     },
 ];
 
-/// A message in parts, of the size of a small one.
+/// Returns a small multipart message.
 fn message_in_parts() -> Vec<u8> {
     let (mut text, mut message) = (Vec::new(), Vec::new());
     Stock::new(MESSAGE_BYTES[0] / 2).write(1, &mut text);

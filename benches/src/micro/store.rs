@@ -1,4 +1,4 @@
-//! The mail store above a group that is one replica in memory: no network, no Raft, no disk.
+//! The mail store on a group with one in-memory replica: no network, no Raft, no disk.
 
 use std::hint::black_box;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::message::Stock;
 
 const GROUP: GroupId = GroupId(1);
 const ACCOUNT: AccountId = AccountId(11);
-/// When everything happens, in milliseconds since 1970.
+/// The fixed current time, in milliseconds since 1970.
 const NOW_MS: u64 = 1_795_000_000_000;
 
 fn empty_store() -> Mailstore {
@@ -49,7 +49,7 @@ pub(super) fn open(times: usize) -> anyhow::Result<()> {
     })
 }
 
-/// Reads what FETCH ENVELOPE sends of as many messages.
+/// Reads the data for FETCH ENVELOPE of [`MICRO_MESSAGES`] messages.
 pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
     let store = empty_store();
     crate::turns::runtime()?.block_on(async {
@@ -69,7 +69,7 @@ pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
     })
 }
 
-/// Reads what a repeated FETCH of header fields sends of as many messages.
+/// Reads the data for a repeated FETCH of header fields of [`MICRO_MESSAGES`] messages.
 pub(super) fn read_kept_fields(times: usize) -> anyhow::Result<()> {
     let store = empty_store();
     crate::turns::runtime()?.block_on(async {

@@ -12,7 +12,7 @@ use crate::imap::{Answer, Client, How};
 use crate::limits::{MIXED_MESSAGES, MIXED_STEPS};
 use crate::message::Stock;
 
-/// What a client can do, by name.
+/// The names of the client's operations.
 pub(super) const KINDS: [&str; 13] = [
     "LOGIN",
     "SELECT",
@@ -29,7 +29,7 @@ pub(super) const KINDS: [&str; 13] = [
     "LOGOUT",
 ];
 
-/// The steps between SELECT and LOGOUT, with how many of a hundred they are.
+/// The steps between SELECT and LOGOUT, with their weights in per cent.
 const STEPS: [(Step, u32); 8] = [
     (Step::Headers, 26),
     (Step::Body, 26),
@@ -53,7 +53,7 @@ enum Step {
     Noop,
 }
 
-/// Seconds that each command took, by its place in [`KINDS`].
+/// Command latencies in seconds, indexed like [`KINDS`].
 #[derive(Clone, Default)]
 pub(super) struct Did {
     pub(super) waits: [Vec<f64>; KINDS.len()],
@@ -154,7 +154,7 @@ impl Mixer {
                 self.command(client, 7, "SEARCH UNSEEN").await?;
             }
             Step::Expunge if self.exists > MIXED_MESSAGES as u64 => {
-                // The oldest go, so that the mailbox stays as large as it was.
+                // Remove the oldest messages, so that the mailbox size stays constant.
                 let surplus = self.exists - MIXED_MESSAGES as u64;
                 self.command(client, 8, &format!("STORE 1:{surplus} +FLAGS.SILENT (\\Deleted)"))
                     .await?;

@@ -104,7 +104,7 @@ async fn fill_reader(server: &Server, stock: &Stock) -> anyhow::Result<()> {
     client.log_out().await
 }
 
-/// The time counts from the first message on: starting Python and logging in are left out.
+/// Timing starts at the first message, so it excludes Python's startup and the login.
 fn run_client(server: &Server, task: &Task, message: &str, wanted: Duration) -> anyhow::Result<Load> {
     let mut command = Command::new("python3");
     command.args(["-c", include_str!("client.py"), task.name]);

@@ -1,9 +1,9 @@
-//! `bench queue`: how fast mail leaves for many domains when a third of them are dead, beside Postfix.
+//! `bench queue`: outbound throughput to many domains, a third of them dead, compared with Postfix.
 //!
-//! Both servers get the same messages over SMTP, one server after the other, and send them by MX to the same receiver. Time
-//! counts from the first message that a server is given to the last `250` of the receiver.
+//! Each server in turn gets the same messages over SMTP and sends them by MX to the same receiver. Timing runs from the first
+//! submitted message to the receiver's last `250`.
 //!
-//! Invariant: all of it happens in a network namespace without a link, so no packet leaves this machine.
+//! Invariant: everything runs in a network namespace without a link, so no packet leaves this machine.
 
 mod names;
 mod receiver;
@@ -33,10 +33,10 @@ pub(crate) struct Options {
     /// Messages for each server, each to one recipient
     #[arg(long, default_value_t = 100_000, value_parser = RangedU64ValueParser::<u64>::new().range(1..=QUEUE_MESSAGES_MAX))]
     messages: u64,
-    /// Domains, which get the messages in turn
+    /// Recipient domains, used round-robin
     #[arg(long, default_value_t = 10_000, value_parser = RangedU64ValueParser::<u64>::new().range(1..=DOMAINS_MAX))]
     domains: u64,
-    /// Let all domains live: the floor for how long mail to living ones takes
+    /// Make all domains reachable, as the lower bound for the delivery time to live domains
     #[arg(long)]
     all_alive: bool,
     /// The servers, separated by commas; the others are compared with the first of them
@@ -52,14 +52,14 @@ enum Kind {
     OneNode,
 }
 
-/// What one server did.
+/// The results of one server.
 struct Found {
     name: String,
-    /// Synced appends per second of the disk, right before.
+    /// The disk's synced appends per second, measured just before.
     disk: f64,
     accepted_in: Duration,
     sent_in: Duration,
-    /// Seconds from the start of each message at the server to its `250` at the receiver, in ascending order.
+    /// Seconds from the start of each submission to the receiver's `250`, in ascending order.
     delays: Vec<f64>,
     cpu: Duration,
     memory_bytes_max: u64,

@@ -1,4 +1,4 @@
-//! The resolver of the world. It knows the domains, and the sender's name.
+//! The DNS resolver of the simulated network. It resolves the recipient domains and the sender's name.
 
 use anyhow::Context;
 use hickory_proto::rr::rdata::{A, MX, PTR};
@@ -13,7 +13,7 @@ use crate::resolver;
 /// A lost query would cost a server seconds.
 const QUEUE_BYTES: usize = 16 << 20;
 
-/// Answers at port 53 of loopback from now on.
+/// Starts serving on loopback port 53.
 pub(super) async fn serve(world: World) -> anyhow::Result<()> {
     let socket = UdpSocket::bind("127.0.0.1:53").await.context("take port 53")?;
     setsockopt(&socket, RcvBufForce, &QUEUE_BYTES)?;

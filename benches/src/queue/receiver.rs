@@ -1,4 +1,4 @@
-//! The mail server of all living domains. It takes every message, keeps none, and notes when each came.
+//! The mail server of all live domains. It accepts and discards every message, and records its arrival time.
 
 use std::collections::HashSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,10 +11,10 @@ use tokio::task::JoinHandle;
 
 use crate::lmtp::Stamp;
 
-/// As large as Linux lets it be by default.
+/// The default maximum on Linux.
 const BACKLOG: u32 = 4_096;
 
-/// See the module.
+/// An SMTP sink that records arrival times.
 pub(super) struct Receiver {
     arrivals: Arc<Mutex<Arrivals>>,
     listening: JoinHandle<()>,
@@ -44,30 +44,30 @@ impl Receiver {
         let shared = arrivals.clone();
         let listening = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                // A message that a broken session loses is missed in the end.
+                // If a broken session loses a message, the final count shows it.
                 tokio::spawn(session(stream, shared.clone()));
             }
         });
         Ok(Self { arrivals, listening })
     }
 
-    /// From when the stamps of messages have to count.
+    /// The instant to which message stamps must be relative.
     pub(super) fn began(&self) -> Instant {
         lock(&self.arrivals).began
     }
 
-    /// Messages that have come.
+    /// Returns the number of messages received.
     pub(super) fn count(&self) -> usize {
         lock(&self.arrivals).numbers.len()
     }
 
-    /// Stops listening. Returns when the last message came, and all delays in ascending order.
+    /// Stops listening. Returns the arrival time of the last message, and all delays in ascending order.
     ///
     /// # Errors
-    /// When a message came twice.
+    /// When a message arrived twice.
     pub(super) async fn finish(self) -> anyhow::Result<(Instant, Vec<f64>)> {
         self.listening.abort();
-        // It ends as cancelled, and frees the port.
+        // The task ends as cancelled, which frees the port.
         let _ = self.listening.await;
         let mut arrivals = lock(&self.arrivals);
         let doubles = arrivals.delays.len() - arrivals.numbers.len();

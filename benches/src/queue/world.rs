@@ -1,6 +1,6 @@
-//! The other sites: their names, their addresses, and which of them are dead.
+//! The simulated remote sites: their names, their addresses, and which of them are dead.
 //!
-//! Domain `dN.test` has one MX host, `mx.dN.test`, with an address of its own from the range for benchmarks (RFC 2544).
+//! Domain `dN.test` has one MX host, `mx.dN.test`, with its own address from the benchmarking range (RFC 2544).
 
 use std::net::Ipv4Addr;
 use std::process::Command;
@@ -18,7 +18,8 @@ const ALIVE: Ipv4Addr = Ipv4Addr::new(198, 18, 0, 1);
 const REFUSING: Ipv4Addr = Ipv4Addr::new(198, 19, 0, 1);
 const DROPPING: Ipv4Addr = Ipv4Addr::new(198, 19, 128, 1);
 
-/// Runs the program that is its argument. A local route gives this machine the addresses, and no interface shows them to a server.
+/// A setup script that then runs its argument. A local route assigns the addresses to this machine without exposing them to a
+/// server on any interface.
 const SET_UP: &str = r#"
 ip link set lo up
 ip address add 192.0.2.1/32 dev lo
@@ -31,17 +32,18 @@ mount --bind "$file" /etc/resolv.conf && rm "$file"
 exec "$@"
 "#;
 
-/// See the module.
+/// The simulated remote sites, inside the namespaces.
 #[derive(Clone, Copy)]
 pub(super) struct World {
     is_all_alive: bool,
 }
 
 impl World {
-    /// Runs this program again in namespaces of its own. There it returns the world; outside it returns `None` at the end.
+    /// Re-executes this program in new namespaces. The inner process gets the world. The outer one gets `None` after the inner
+    /// one exits.
     ///
     /// # Errors
-    /// When namespaces cannot be made, or the program fails there.
+    /// When the namespaces cannot be created, or the inner process fails.
     pub(super) fn enter(is_all_alive: bool) -> anyhow::Result<Option<Self>> {
         if std::env::var_os(INSIDE).is_some() {
             return Ok(Some(Self { is_all_alive }));

@@ -1,7 +1,8 @@
-//! `bench screening`: what the checks of incoming mail cost, and whether those of many messages overlap.
+//! `bench screening`: the cost of the checks on inbound mail, and whether they run concurrently for many messages.
 //!
-//! One node takes signed mail over SMTP: without `[inbound]`, with all its own checks, and with a filter on top. The filter only waits,
-//! so the table has the node's share of the cost. Without overlap, no rate with the filter could pass one message in [`FILTER_TAKES`].
+//! One node receives signed mail over SMTP in three setups: without `[inbound]`, with all built-in checks, and with an additional
+//! filter. The filter only sleeps, so the table shows the node's share of the cost. Without concurrency, the rate with the filter
+//! could not exceed one message per [`FILTER_TAKES`].
 
 mod world;
 
@@ -18,7 +19,7 @@ use crate::server::Server;
 use crate::turns::{self, Bench, Cell, Kind, Rounds};
 
 pub(crate) fn run(dir: &Path, options: &Rounds) -> anyhow::Result<()> {
-    // The world has a thread of its own: nodes probe their filter between turns, too.
+    // The mock services have their own thread, because nodes also probe their filter between turns.
     let outside = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(1)
         .enable_all()
@@ -77,7 +78,7 @@ fn servers(world: &World, place: &Path, base_port: u16) -> anyhow::Result<Vec<Se
     all.into_iter().zip(0..).map(start).collect()
 }
 
-/// A check that gives up early is cheap, and its rate says nothing.
+/// Verifies that the checks ran. A check that aborts early is cheap, so its rate would be meaningless.
 fn ensure_screened(server: &Server) -> anyhow::Result<()> {
     let last = server.ask(&["trace", "ann@sender.test", "--limit", "1"])?;
     let screened = last[0]["screened"].as_str().unwrap_or_default();

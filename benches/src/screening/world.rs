@@ -1,4 +1,4 @@
-//! What screening asks: the DNS of the sender, with the key that signs its mail, and a filter.
+//! Mocks of the services that screening uses: the sender's DNS, with its signing key, and a filter.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -21,7 +21,7 @@ use crate::resolver;
 
 const CLIENT: &str = "bench.sender.test.";
 
-/// See the module. It answers while its runtime runs.
+/// The mock resolver and filter. They answer as long as their runtime runs.
 pub(super) struct World {
     pub(super) resolver: SocketAddr,
     pub(super) filter: SocketAddr,
@@ -80,7 +80,7 @@ fn data(key: &str, name: &str, kind: RecordType) -> Option<RData> {
     })
 }
 
-/// Plays a spamd that takes [`FILTER_TAKES`] for each message, and no CPU.
+/// Simulates a spamd that takes [`FILTER_TAKES`] for each message and uses no CPU.
 async fn filter(mut stream: BufReader<TcpStream>) -> std::io::Result<()> {
     let mut head = String::new();
     while !head.ends_with("\r\n\r\n") && stream.read_line(&mut head).await? > 0 {}

@@ -1,4 +1,4 @@
-//! Which programs a cluster of Holdfast runs.
+//! Selects the binaries that a Holdfast cluster runs.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -14,9 +14,9 @@ const NODE: &str = "holdfast-node";
 #[derive(Clone, Debug)]
 pub(crate) struct Build {
     pub(crate) dir: PathBuf,
-    /// Whether `--beside` has named it.
+    /// Whether this is the build given with `--beside`.
     pub(crate) is_second: bool,
-    /// What the programs go by.
+    /// The clock that the programs use.
     pub(super) clock: Clock,
 }
 
@@ -32,7 +32,7 @@ impl Build {
         })
     }
 
-    /// Reads the value of `--beside`. Both programs have to be there.
+    /// Parses the value of `--beside`. Both programs must exist.
     pub(crate) fn second(dir: &str) -> anyhow::Result<Self> {
         let build = Self {
             dir: std::path::absolute(dir)?,

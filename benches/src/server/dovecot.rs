@@ -1,5 +1,5 @@
-//! Dovecot from the distribution, with a configuration of its own below the run's directory: sdbox, every write synced,
-//! ports on loopback, any account, all of one system user. What its packages set up is neither used nor touched.
+//! Runs the distribution's Dovecot with a private configuration below the run's directory: sdbox, a sync for every write,
+//! loopback ports, and any account name, all under one system user. The packaged configuration is neither used nor modified.
 
 use std::fs::{self, DirBuilder};
 use std::net::{SocketAddr, TcpListener};
@@ -14,8 +14,8 @@ use super::process::{Process, wait_listening};
 use super::{Again, Clock, Server, loopback};
 use crate::limits::{CONNECTIONS, IDLE_SESSIONS, MIXED_CLIENTS};
 
-/// The user that the packages make for Dovecot; owns the mail when this program runs as root, which Dovecot does not let
-/// own any.
+/// The user that Dovecot's packages create. It owns the mail when this program runs as root, because Dovecot does not allow root
+/// to own mail.
 const SYSTEM_USER: &str = "dovecot";
 
 pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
@@ -24,7 +24,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
     let version = String::from_utf8_lossy(&version.context("ask Dovecot for its version")?.stdout).into_owned();
     let owner = Owner::find()?;
     ensure_passable(dir)?;
-    // Its processes run as several users and have to get through.
+    // Dovecot's processes run as several users, which all must be able to traverse the directory.
     DirBuilder::new()
         .mode(0o755)
         .create(dir)
@@ -74,7 +74,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
     })
 }
 
-/// Its processes may be of another user than this one.
+/// Dovecot's processes may run as a different user than this process.
 fn ensure_passable(dir: &Path) -> anyhow::Result<()> {
     for above in dir.ancestors().skip(1) {
         let mode = fs::metadata(above)
@@ -89,7 +89,7 @@ fn ensure_passable(dir: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Where it listens.
+/// Dovecot's listening addresses.
 #[derive(Clone, Copy)]
 struct Ports {
     lmtp: SocketAddr,
@@ -141,7 +141,7 @@ fn program() -> anyhow::Result<PathBuf> {
     )
 }
 
-/// Whose the mail is, and as whom Dovecot's processes run.
+/// The user that owns the mail and runs Dovecot's processes.
 struct Owner {
     uid: u32,
     gid: u32,
@@ -168,7 +168,7 @@ impl Owner {
     }
 }
 
-/// A port that nothing uses now.
+/// Returns an address with a currently unused port.
 fn free_address() -> anyhow::Result<SocketAddr> {
     let listener = TcpListener::bind(loopback(0)).context("find a free port")?;
     Ok(listener.local_addr()?)
@@ -179,9 +179,8 @@ fn configuration(dir: &Path, owner: &Owner, ports: &Ports) -> String {
     let dir = dir.display();
     let connections = CONNECTIONS.into_iter().max().unwrap_or(1);
     let sessions = IDLE_SESSIONS[0] + 100;
-    // Log-in processes that take many connections each, and others that wait beforehand and are used again, spare each
-    // log-in two forks: what its manual calls the high-performance mode. Passwords are in clear text here, so that
-    // nobody hashes.
+    // This is what Dovecot's manual calls high-performance mode. Login processes serve many connections each, and the other
+    // processes are pre-forked and reused, which saves two forks per login. Passwords are in clear text to avoid hashing.
     format!(
         "\
 protocols = lmtp imap pop3

@@ -1,5 +1,5 @@
-//! Holdfast as `holdfast demo` runs it: the same program, the same cluster file, one process per node. When it is started
-//! anew, its nodes are started as an operator starts them, without the demo, which asks them how they are.
+//! Runs Holdfast with `holdfast demo`: the same program, the same cluster file, one process per node. On a restart the nodes are
+//! started directly, as an operator would start them, without the demo, which polls their status.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{BufRead, BufReader, Write};
@@ -21,10 +21,10 @@ const LMTP: u16 = 24;
 const IMAP: u16 = 143;
 const IMAPS: u16 = 993;
 const POP3: u16 = 110;
-/// What the ports of node n are above those of the one before.
+/// The port offset between consecutive nodes.
 const PORT_STEP: u16 = 1_000;
 
-/// A demo: its nodes, the shelves of each, its mail groups, and where its ports start.
+/// The layout of a demo: nodes, shelves per node, mail groups and base port.
 #[derive(Clone, Copy)]
 pub(crate) struct Shape {
     pub(crate) nodes: u16,
@@ -34,7 +34,7 @@ pub(crate) struct Shape {
 }
 
 impl Shape {
-    /// What tables call it.
+    /// Returns the name used in tables.
     pub(crate) fn name(&self) -> String {
         match (self.nodes, self.shelves) {
             (1, 1) => "one node".to_owned(),
@@ -75,10 +75,10 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
     let mut process = Process::start(command).context("build it with cargo build -p cli -p node")?;
     let out = process.child.stdout.take().context("a process without output")?;
     let (sender, lines) = mpsc::channel();
-    // Reads on to the end, so that the demo never waits for its screen.
+    // Drain the output, so that the demo never blocks on writing it.
     thread::spawn(move || {
         for line in BufReader::new(out).lines().map_while(Result::ok) {
-            // Nobody listens any more once it is ready.
+            // The receiver is dropped once the demo is ready.
             let _ = sender.send(line);
         }
     });
@@ -117,7 +117,7 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
     })
 }
 
-/// Returns the lines that came before.
+/// Waits until the demo is ready. Returns the lines that it printed before.
 fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String>> {
     let deadline = Instant::now() + START_WITHIN;
     let mut seen = Vec::new();
@@ -148,7 +148,7 @@ impl Again for Nodes {
             .collect()
     }
 
-    /// Every node listens, and every group is led.
+    /// Waits until every node listens and every group has a leader.
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()> {
         for (node, process) in (1..).zip(processes) {
             let log = self.dir.join(format!("n{node}/log"));

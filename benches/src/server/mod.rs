@@ -1,6 +1,6 @@
-//! The servers that are measured: started for one run in a directory of their own, stopped when dropped.
+//! The servers under test. Each is started for one run in its own directory, and stopped when dropped.
 //!
-//! Invariant: no process outlives the run, whatever way it ends, unless this program itself is killed.
+//! Invariant: no process outlives the run, however it ends, unless this program itself is killed.
 
 mod build;
 mod clock;
@@ -25,57 +25,57 @@ pub(crate) use self::process::succeed;
 use crate::limits::{LOOK_EVERY, SETTLE_WITHIN, SETTLED_CORES};
 use crate::{cpu, disk};
 
-/// A server that runs.
+/// A running server.
 pub(crate) struct Server {
-    /// What the tables call it.
+    /// The name used in tables.
     pub(crate) name: String,
-    /// What it is, for the text below the tables.
+    /// The description printed below the tables.
     pub(crate) description: String,
     /// Whether it runs the second build. The server before it then runs this build, in the same shape.
     pub(crate) is_second: bool,
-    /// Where it takes mail: clients take them in turn.
+    /// LMTP addresses. Clients use them round-robin.
     pub(crate) lmtp: Vec<SocketAddr>,
-    /// Where it takes mail for other sites.
+    /// SMTP addresses, which accept mail for remote sites.
     pub(crate) smtp: Vec<SocketAddr>,
-    /// Where it speaks IMAP without TLS, and with.
+    /// IMAP addresses, without and with TLS.
     pub(crate) imap: Vec<SocketAddr>,
     pub(crate) imaps: Vec<SocketAddr>,
-    /// Where it speaks POP3 without TLS.
+    /// POP3 addresses, without TLS.
     pub(crate) pop3: Vec<SocketAddr>,
-    /// The certificate that says whose word counts for the one of `imaps`.
+    /// The trust anchor for the certificate of `imaps`.
     pub(crate) trusted: PathBuf,
-    /// Everything that it keeps.
+    /// The data directory.
     dir: PathBuf,
-    /// The processes whose CPU time counts, with all that they start.
+    /// The processes whose CPU time counts, including their descendants.
     roots: Vec<u32>,
     processes: Vec<Process>,
     again: Box<dyn Again>,
 }
 
-/// How a server is started anew in its directory.
+/// Restarts a server in its directory.
 trait Again: Send {
-    /// Starts its processes, those whose CPU time counts.
+    /// Starts the processes whose CPU time counts.
     fn launch(&self) -> anyhow::Result<Vec<Process>>;
 
     /// Returns once they serve.
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()>;
 
-    /// Has it go by this clock from its next start on.
+    /// Sets the clock that the server uses from its next start on.
     fn set_clock(&mut self, _: Clock) -> anyhow::Result<()> {
         bail!("its clock cannot be set")
     }
 
-    /// Loses the last of its disks, and has a new one take its place.
+    /// Destroys the server's last disk and replaces it with a new one.
     fn lose_a_shelf(&self, _: &mut [Process]) -> anyhow::Result<()> {
         bail!("it has but one copy")
     }
 
-    /// Whether everything that it keeps is there as often as it ought to be.
+    /// Whether all data is fully replicated.
     fn is_whole(&self) -> anyhow::Result<bool> {
         Ok(true)
     }
 
-    /// Adds a node with one shelf, and starts it. Returns once all is in order.
+    /// Adds a node with one shelf, and starts it. Returns once the cluster is healthy.
     fn add_node(&mut self, _: &mut Vec<Process>) -> anyhow::Result<()> {
         bail!("it is no cluster")
     }
@@ -95,7 +95,7 @@ pub(crate) enum Halt {
 }
 
 impl Server {
-    /// A cluster of Holdfast, with accounts.
+    /// Starts a Holdfast cluster and creates its accounts.
     ///
     /// # Errors
     /// When it does not start.
@@ -103,32 +103,32 @@ impl Server {
         holdfast::start(dir, shape, build)
     }
 
-    /// Dovecot from the distribution; it takes mail for any account.
+    /// Starts the distribution's Dovecot, which accepts mail for any account.
     ///
     /// # Errors
-    /// When it is not there, or does not start.
+    /// When it is not installed, or does not start.
     pub(crate) fn dovecot(dir: &Path) -> anyhow::Result<Self> {
         dovecot::start(dir)
     }
 
-    /// Postfix from the distribution, as a relay with this host name.
+    /// Starts the distribution's Postfix as a relay with this host name.
     ///
     /// # Errors
-    /// When it is not there, or does not start.
+    /// When it is not installed, or does not start.
     pub(crate) fn postfix(dir: &Path, name: &str) -> anyhow::Result<Self> {
         postfix::start(dir, name)
     }
 
-    /// Adds tables to the file of a cluster, and starts it anew.
+    /// Appends tables to the cluster file and restarts the cluster.
     ///
     /// # Errors
-    /// When it is no cluster, or does not start.
+    /// When the server is not a cluster, or does not start.
     pub(crate) fn add_to_cluster_file(&mut self, tables: &str) -> anyhow::Result<()> {
         holdfast::add_to_cluster_file(&self.dir, tables)?;
         self.restart(false)
     }
 
-    /// The processes that it consists of, those that they have started aside.
+    /// Returns the server's top-level processes, without their descendants.
     pub(crate) fn roots(&self) -> &[u32] {
         &self.roots
     }
@@ -138,7 +138,7 @@ impl Server {
         cpu::of_trees(&self.roots)
     }
 
-    /// Waits until it does nothing more of its own accord, or for [`SETTLE_WITHIN`]. Returns its CPU time.
+    /// Waits until the server's background work ends, for at most [`SETTLE_WITHIN`]. Returns its CPU time.
     pub(crate) fn settle(&self) -> anyhow::Result<Duration> {
         let deadline = Instant::now() + SETTLE_WITHIN;
         let mut before = self.cpu()?;
@@ -153,11 +153,11 @@ impl Server {
         }
     }
 
-    /// Starts it anew, without the demo around the nodes of Holdfast. With `cold`, nothing that it keeps is in memory
-    /// when it starts. Returns once it serves.
+    /// Restarts the server. Holdfast's nodes then run without the demo. With `cold`, its files are first evicted from the page
+    /// cache. Returns once it serves.
     ///
     /// # Errors
-    /// When it does not stop or start, or memory keeps its files.
+    /// When it does not stop or start, or its files remain cached.
     pub(crate) fn restart(&mut self, cold: bool) -> anyhow::Result<()> {
         self.halt(Halt::InOrder)?;
         if cold {
@@ -168,7 +168,7 @@ impl Server {
         ready.with_context(|| format!("start {} again", self.name))
     }
 
-    /// Starts it anew with another clock, which it keeps.
+    /// Restarts the server with another clock, which also applies to later starts.
     ///
     /// # Errors
     /// When it does not stop or start.
@@ -177,7 +177,7 @@ impl Server {
         self.restart(false)
     }
 
-    /// Stops it. It has to be launched again before it is of any use.
+    /// Stops the server. It must be launched again before further use.
     ///
     /// # Errors
     /// When it does not stop in time.
@@ -188,7 +188,7 @@ impl Server {
         stopped.with_context(|| format!("stop {}", self.name))
     }
 
-    /// Has the kernel forget what a server that is stopped keeps on the disk.
+    /// Evicts a stopped server's files from the page cache.
     pub(crate) fn drop_from_memory(&self) -> anyhow::Result<()> {
         disk::drop_from_memory(&self.dir)
     }
@@ -201,40 +201,40 @@ impl Server {
         Ok(())
     }
 
-    /// Loses the last of its disks with all that is on it. Returns once it has begun to make the copies anew.
+    /// Destroys the server's last disk with all its data. Returns once the rebuild has begun.
     ///
     /// # Errors
-    /// When it has no other copies, or does not begin.
+    /// When the server has no other copies, or the rebuild does not begin.
     pub(crate) fn lose_a_shelf(&mut self) -> anyhow::Result<()> {
         let lost = self.again.lose_a_shelf(&mut self.processes);
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
         lost.with_context(|| format!("lose a shelf of {}", self.name))
     }
 
-    /// Whether everything that it keeps is there as often as it ought to be.
+    /// Whether all data is fully replicated.
     pub(crate) fn is_whole(&self) -> anyhow::Result<bool> {
         self.again.is_whole()
     }
 
-    /// Adds a node `nK`, whose shelf is the directory `nK-shelf1`. Returns once all is in order.
+    /// Adds a node `nK`, whose shelf is the directory `nK-shelf1`. Returns once the cluster is healthy.
     ///
     /// # Errors
-    /// When it is no cluster, or the node does not join.
+    /// When the server is not a cluster, or the node does not join.
     pub(crate) fn add_node(&mut self) -> anyhow::Result<()> {
         let added = self.again.add_node(&mut self.processes);
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
         added.with_context(|| format!("add a node to {}", self.name))
     }
 
-    /// What `holdfast --json` says with these arguments.
+    /// Returns the output of `holdfast --json` with these arguments.
     ///
     /// # Errors
-    /// When it is no cluster, or the tool ends with anything but 0.
+    /// When the server is not a cluster, or the tool exits non-zero.
     pub(crate) fn ask(&self, arguments: &[&str]) -> anyhow::Result<Value> {
         self.again.ask(arguments)
     }
 
-    /// Stops it, in order.
+    /// Shuts the server down cleanly.
     ///
     /// # Errors
     /// When it does not stop in time.

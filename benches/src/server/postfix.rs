@@ -1,5 +1,5 @@
-//! Postfix from the distribution, with a configuration and a queue of its own below the run's directory. It relays for loopback,
-//! and syncs each message. What its package has set up is neither used nor touched.
+//! Runs the distribution's Postfix with a private configuration and queue below the run's directory. It relays for loopback and
+//! syncs each message. The packaged configuration is neither used nor modified.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -14,7 +14,7 @@ use crate::limits::{CONNECTIONS, POSTFIX_CONNECT_WITHIN, POSTFIX_SENDERS};
 
 const PORT: u16 = 2525;
 
-/// The services of `master.cf` that a relay needs, but for those that take and send mail.
+/// The services of `master.cf` that a relay needs, except those that receive and send mail.
 const SERVICES: &str = "\
 cleanup unix n - n - 0 cleanup
 qmgr unix n - n 300 1 qmgr
@@ -31,7 +31,7 @@ scache unix - - n - 1 scache
 postlog unix-dgram n - n - 1 postlogd
 ";
 
-/// `name` is what it calls itself. The caller has a network of its own, where the port is free.
+/// `name` is the host name. The caller has its own network namespace, where the port is free.
 pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
     let default = |key| {
         let said = succeed(Command::new("/usr/sbin/postconf").args(["-dh", key])).context("install postfix")?;
@@ -51,7 +51,7 @@ pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
     fs::create_dir_all(dir.join("queue")).with_context(|| format!("make {at}"))?;
     fs::write(dir.join("main.cf"), main)?;
     fs::write(dir.join("master.cf"), master)?;
-    // This makes the directories of the queue.
+    // This creates the queue directories.
     succeed(Command::new("/usr/sbin/postfix").arg("-c").arg(dir).arg("check"))?;
     let again = Master {
         program: Path::new(&default("daemon_directory")?).join("master"),

@@ -1,4 +1,4 @@
-//! Processes of servers: told to end with SIGTERM, killed when they do not, and never left behind.
+//! Server processes. They are stopped with SIGTERM, killed if they do not exit, and never left running.
 
 use std::fs;
 use std::net::{SocketAddr, TcpStream};
@@ -87,7 +87,7 @@ pub(super) fn wait_listening(process: &mut Process, address: SocketAddr, log: &P
     Ok(())
 }
 
-/// The standard output of a command that has to end with 0.
+/// Runs a command and returns its standard output. Fails on a non-zero exit status.
 pub(crate) fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let Output { status, stdout, stderr } = command.output().with_context(|| format!("run {command:?}"))?;
     let said = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);

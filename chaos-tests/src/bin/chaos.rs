@@ -1,5 +1,5 @@
-//! Faults at length: many simulated runs, or many rounds of faults on real clusters. Says which seed failed and how to run it
-//! again. And upgrades from the programs of other commits.
+//! Long-running fault tests: many simulated runs, or many rounds of faults on real clusters. Reports which seed failed and how to
+//! rerun it. Also tests upgrades from the binaries of other commits.
 
 use std::fmt::Display;
 use std::path::PathBuf;
@@ -15,7 +15,7 @@ use chaos_tests::sim::{self, Shape};
 use chaos_tests::upgrade;
 use clap::{Parser, Subcommand, ValueEnum};
 
-/// Puts clusters under faults and checks that nothing acknowledged is lost, doubled or changed.
+/// Injects faults into clusters and checks that nothing acknowledged is lost, duplicated or changed.
 #[derive(Parser)]
 struct Args {
     #[command(subcommand)]
@@ -30,27 +30,27 @@ enum Command {
         /// First seed
         #[arg(long, default_value_t = 1)]
         seed: u64,
-        /// How many seeds, one after the other
+        /// Number of consecutive seeds
         #[arg(long, default_value_t = 20)]
         runs: u64,
     },
-    /// Strike real clusters on this machine, round by round, while mail comes in
+    /// Inject faults into real clusters on this machine, round by round, under delivery load
     #[command(after_help = "Example: chaos campaign --seed 1 --runs 3 --rounds 20 --harm power-cut")]
     Campaign {
-        /// Decides what strikes whom when, and what is sent; each run has the next one
+        /// Seed for the fault schedule and the messages; each further run uses the next seed
         #[arg(long, default_value_t = 1)]
         seed: u64,
-        /// How many clusters, one after the other
+        /// Number of clusters, run one after the other
         #[arg(long, default_value_t = 1)]
         runs: u64,
-        /// How many rounds for each
+        /// Number of rounds for each cluster
         #[arg(long, default_value_t = 20)]
         rounds: u32,
-        /// What may strike; may be given again [default: everything]
+        /// Fault to inject; may be repeated [default: everything]
         #[arg(long = "harm", value_enum)]
         harms: Vec<Harm>,
     },
-    /// Judge every IMAP response by a model, while clients at different nodes overlap and faults strike
+    /// Check every IMAP response against a model, with concurrent clients at different nodes and injected faults
     #[command(after_help = "Example: chaos imap-model --runs 10000")]
     ImapModel {
         /// First seed
@@ -62,62 +62,63 @@ enum Command {
         /// Run real processes and kill them, instead of the simulator
         #[arg(long)]
         real: bool,
-        /// In the simulator, multiples of N have real replication, and other seeds have replicas that only lag
+        /// In the simulator, seeds that are multiples of N use real replication; the others use replicas that only lag
         #[arg(long, value_name = "N", default_value_t = RAFT_EVERY, conflicts_with = "real")]
         raft_every: u64,
     },
     /// Open a shelf under one fault at a time: each read and listing wrong once, each header bit, each file damaged
     #[command(after_help = "Example: chaos openings --per-kind 50")]
     Openings {
-        /// Decides the order of the cases
+        /// Seed for the order of the cases
         #[arg(long, default_value_t = 1)]
         seed: u64,
         /// How many cases of each kind [default: all]
         #[arg(long, value_name = "N")]
         per_kind: Option<usize>,
     },
-    /// What `openings` starts to use the shelf
+    /// The child process that `openings` starts to use the shelf
     #[command(hide = true)]
     UseShelf { task: openings::user::Task, root: PathBuf },
-    /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on machines of namespaces; then cut a sender off
+    /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on hosts in namespaces; then cut a sender off
     Routes,
     /// Send ordinary and awkward messages through every way in and out of a node and of Postfix, and compare what arrives
     BesidePostfix,
-    /// Measure how long groups take no writes when the shelf or node fails that leads them
+    /// Measure how long groups accept no writes after their leader's shelf or node fails
     #[command(after_help = "Example: chaos outages --harm link-cut --times 20")]
     Outages {
-        /// What is done
+        /// Fault to inject
         #[arg(long, value_enum, default_value_t = outage::Harm::LinkCut)]
         harm: outage::Harm,
-        /// How often
+        /// Number of repetitions
         #[arg(long, default_value_t = 20)]
         times: usize,
     },
-    /// Strike the node that sends mail to another site, while the far side holds back its 250
+    /// Inject a fault into the node that sends mail to another site, while the remote server delays its 250
     #[command(after_help = "Example: chaos sending --times 3 --harm freeze")]
     Sending {
-        /// What is done; may be given again [default: everything]
+        /// Fault to inject; may be repeated [default: everything]
         #[arg(long = "harm", value_enum)]
         harms: Vec<sending::Harm>,
-        /// How often each
+        /// Number of repetitions of each fault
         #[arg(long, default_value_t = 1)]
         times: usize,
     },
     /// Kill, hang and replace real rspamd, spamd and clamd in the path of mail. Needs root and `.ci/packages filters`
     Filters,
-    /// Spoil each DNS record for sending in turn, before a receiver that demands what large providers do
+    /// Break each DNS record for sending in turn, against a receiver with the requirements of large providers
     StrictReceiver,
-    /// Take a real cluster from an older release to the programs beside this one, back, and forward again, while mail comes in
+    /// Upgrade a real cluster from an older release to the programs beside this one, roll back, and upgrade again, under delivery
+    /// load
     #[command(after_help = "Example: chaos upgrade --older \"$(.ci/older HEAD~10)\"")]
     Upgrade {
-        /// Directory with holdfast and holdfast-node of the older release [default: the programs beside this one, as ones that
-        /// know a level less]
+        /// Directory with holdfast and holdfast-node of the older release [default: the programs beside this one, acting as if
+        /// they knew one level less]
         #[arg(long, value_name = "DIR", value_parser = release)]
         older: Option<PathBuf>,
     },
 }
 
-/// A directory that has both programs of a release.
+/// Validates that a directory has both programs of a release.
 fn release(dir: &str) -> Result<PathBuf, String> {
     let dir = PathBuf::from(dir);
     let programs = ["holdfast", "holdfast-node"].map(|name| dir.join(name));
@@ -127,9 +128,10 @@ fn release(dir: &str) -> Result<PathBuf, String> {
     }
 }
 
-/// One seed in so many is also run with wrong clocks alone, with groups that are resized, and with machines that come and go.
+/// One seed in this many also runs with only wrong clocks, with resized groups, and with machines that join and leave.
 const CLOCKS_EVERY: u64 = 5;
-/// Real replication makes a run of the IMAP model several times as dear. An odd number leaves the others half with faults, half without.
+/// Real replication makes an IMAP model run several times as expensive. With an odd number, half of the other seeds still have
+/// faults.
 const RAFT_EVERY: u64 = 11;
 
 fn main() -> ExitCode {

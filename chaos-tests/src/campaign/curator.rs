@@ -13,7 +13,7 @@ use super::world::{Client, Fault, Visit, World};
 use crate::process::client::Imap;
 use crate::process::limits::LOOK_EVERY;
 
-/// Starts all of them.
+/// Starts all of these clients.
 pub(super) fn start<'scope>(
     scope: &'scope Scope<'scope, '_>,
     world: &'scope World,

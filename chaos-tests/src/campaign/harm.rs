@@ -1,34 +1,34 @@
-//! What may strike in a round.
+//! The faults that a round can inject.
 
 use std::fmt;
 
 use clap::ValueEnum;
 
-/// What is done in a round. All but the first need `/dev/fuse` and root.
+/// The fault of a round. All but the first need `/dev/fuse` and root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Harm {
-    /// A node is killed with SIGKILL, every third time all are: what they have written is there
+    /// Kill a node with SIGKILL, or every third time all nodes; written data survives
     Kill,
-    /// The power of a node is cut, every second time of all: what they have not synced is lost, all of it or some
+    /// Cut the power of a node, or every second time of all nodes; some or all unsynced data is lost
     PowerCut,
-    /// A node is cut off from the others, every second time each from each
+    /// Partition a node from the others, or every second time each node from every other
     Partition,
-    /// The link of a shelf is cut, and comes back
+    /// Cut the link of a shelf, then restore it
     LinkCut,
-    /// The link of a shelf lies for a while: it flips bits, flaps, or leaves out names or bytes
+    /// Make the link of a shelf unreliable for a while: it flips bits, flaps, or omits names or bytes
     LyingLink,
-    /// For a while no call into a shelf returns, or no sync, or each takes long
+    /// For a while, make all calls or all syncs on a shelf hang, or make each slow
     Hang,
-    /// A shelf has no room for a while
+    /// Leave a shelf without free space for a while
     Full,
-    /// The system lets nobody write to a shelf for a while, or reach its files by name
+    /// For a while, deny writes to a shelf, or access to its files by name
     NoPermission,
-    /// A bit goes bad in a file of a shelf while its node is down, or many do on their way there
+    /// Flip a bit in a file of a shelf while its node is down, or many bits as they are written
     Rot,
 }
 
 impl Harm {
-    /// All of them.
+    /// All faults.
     pub const ALL: &[Self] = &[
         Self::Kill,
         Self::PowerCut,
@@ -41,7 +41,7 @@ impl Harm {
         Self::Rot,
     ];
 
-    /// Every how many times it strikes all nodes at once, so that no group has a majority.
+    /// Every n-th injection of this fault hits all nodes at once, so that no group has a quorum. Returns n.
     pub(super) fn strikes_all_every(self) -> Option<u32> {
         match self {
             Self::Kill => Some(3),

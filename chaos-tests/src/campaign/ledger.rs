@@ -1,18 +1,18 @@
-//! What was sent to each account, what was done to it there, and what was seen of it: the oracle of a run.
+//! The oracle of a run: records what was sent to each account, what clients did to it, and what they saw.
 //!
-//! What must hold
-//! - A message that was acknowledged, or seen once, is there: once, at every node, byte for byte. One that was queued may come
-//!   later, and is there once nothing waits any more.
-//! - One that was neither is there at most once.
-//! - One that was moved or removed, and the server said so, is where it was moved to, or nowhere; without an answer it is
-//!   wholly here or wholly there.
-//! - A UID means one message for ever, a message has one UID in a mailbox, UIDVALIDITY stays, UIDNEXT never falls and is
-//!   above every UID.
-//! - A flag is as the last acknowledged STORE has left it.
+//! Checked properties
+//! - A message that was acknowledged or seen once exists exactly once, at every node, byte for byte. A queued message may arrive
+//!   later, and must exist once the queues are empty.
+//! - Any other message exists at most once.
+//! - After an acknowledged move or removal, the message is at its destination or gone. Without a reply, the operation took effect
+//!   completely or not at all.
+//! - A UID always refers to the same message, and a message has one UID in a mailbox. UIDVALIDITY does not change. UIDNEXT never
+//!   decreases and is above every UID.
+//! - A flag has the value of the last acknowledged STORE.
 //!
-//! Invariants: whatever may take effect is noted before it is asked for; what the server has said, after. Whoever changes
-//! messages that are there holds the account's desk, so that no two clients are after one message. What had no answer is
-//! left alone from then on, since it may take effect late.
+//! Invariants: an operation is recorded before it is sent, and the server's reply after it arrives. A client that changes
+//! existing messages holds the account's lock (its desk), so that no two clients work on one message. After an operation without
+//! a reply, the message is left alone, since the operation may take effect late.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -42,13 +42,13 @@ impl Place {
 /// How a message came in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Form {
-    /// Behind trace headers.
+    /// With trace headers prepended.
     Delivered,
-    /// As it is, with flags of its own.
+    /// Unchanged, with its own flags.
     Appended,
 }
 
-/// What is done to a message at most once.
+/// An operation that is applied to a message at most once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Act {
     /// To the archive.
@@ -59,12 +59,12 @@ pub(super) enum Act {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Progress {
     Untouched,
-    /// Asked for; it may have taken effect or may still do so.
+    /// Requested. It may have taken effect, or may still do so.
     Begun(Act),
     Done(Act),
 }
 
-/// Whether a message has `\Flagged`; `None` when nobody can say.
+/// Whether a message has `\Flagged`; `None` if that is unknown.
 type Flagged = Option<bool>;
 
 #[derive(Clone, Copy, Debug)]
@@ -72,7 +72,7 @@ struct Fate {
     form: Form,
     /// The server has acknowledged it, or shown it.
     is_certain: bool,
-    /// The server has acknowledged that it will deliver it.
+    /// The server has acknowledged the message as queued for delivery.
     is_queued: bool,
     progress: Progress,
     flagged: Flagged,
@@ -108,10 +108,10 @@ pub(super) struct Seen {
 /// What a node shows of an account, ascending by UID.
 pub(super) type View = BTreeMap<Place, Vec<Seen>>;
 
-/// Where messages are for certain, at one instant; nowhere is a place, too.
+/// A snapshot of the messages whose location is certain. `None` means that the message is certainly gone.
 pub(super) struct Certain(BTreeMap<u32, Option<Place>>);
 
-/// See the module. Accounts count from 1.
+/// The expected state of all accounts. Accounts are numbered from 1.
 pub(super) struct Ledger {
     books: Vec<Mutex<Book>>,
     desks: Vec<Mutex<()>>,
@@ -129,12 +129,12 @@ impl Ledger {
         self.books[account as usize - 1].lock().expect("no client panics")
     }
 
-    /// The right to change messages of an account; `None` when another client has it.
+    /// Takes the lock for changing an account's messages. Returns `None` if another client holds it.
     pub(super) fn desk(&self, account: u32) -> Option<MutexGuard<'_, ()>> {
         self.desks[account as usize - 1].try_lock().ok()
     }
 
-    /// A message is about to be sent to an account.
+    /// Records that a message is about to be sent to an account.
     pub(super) fn sends(&self, account: u32, number: u32, form: Form) {
         let fate = Fate {
             form,
@@ -146,17 +146,17 @@ impl Ledger {
         self.book(account).fates.insert(number, fate);
     }
 
-    /// The server has acknowledged it.
+    /// Records that the server has acknowledged the message.
     pub(super) fn acknowledged(&self, account: u32, number: u32) {
         self.change(account, number, |fate| fate.is_certain = true);
     }
 
-    /// The server has acknowledged that it will deliver it.
+    /// Records that the server has queued the message for delivery.
     pub(super) fn queued(&self, account: u32, number: u32) {
         self.change(account, number, |fate| fate.is_queued = true);
     }
 
-    /// Nothing waits in a queue any more.
+    /// Records that all queues are empty.
     pub(super) fn note_all_delivered(&self) {
         for book in &self.books {
             for fate in book.lock().expect("no client panics").fates.values_mut() {
@@ -170,7 +170,8 @@ impl Ledger {
         change(book.fates.get_mut(&number).expect("it was sent before"))
     }
 
-    /// Whether this message may be acted on; from then on it is nobody else's. Only with the desk.
+    /// Claims a message for an operation, excluding other clients from then on. Returns whether that succeeded. Requires the desk
+    /// lock.
     pub(super) fn claim(&self, account: u32, number: u32, act: Act) -> bool {
         self.change(account, number, |fate| {
             let is_free = fate.progress == Progress::Untouched;
@@ -181,7 +182,7 @@ impl Ledger {
         })
     }
 
-    /// The server has acknowledged the act that was claimed.
+    /// Records that the server has acknowledged the claimed operation.
     pub(super) fn did(&self, account: u32, number: u32) {
         self.change(account, number, |fate| {
             if let Progress::Begun(act) = fate.progress {
@@ -190,8 +191,8 @@ impl Ledger {
         });
     }
 
-    /// What the flag of a message is to become, if that may be changed; until [`Self::flagged`] nobody knows what it is.
-    /// Only with the desk.
+    /// Returns the new value for a message's flag, if it may be changed. The flag is unknown until [`Self::flagged`] is called.
+    /// Requires the desk lock.
     pub(super) fn flags(&self, account: u32, number: u32) -> Option<bool> {
         self.change(account, number, |fate| match fate.progress {
             Progress::Untouched => fate.flagged.take().map(|is_set| !is_set),
@@ -199,17 +200,17 @@ impl Ledger {
         })
     }
 
-    /// The server has acknowledged it.
+    /// Records that the server has acknowledged the flag change.
     pub(super) fn flagged(&self, account: u32, number: u32, is_set: bool) {
         self.change(account, number, |fate| fate.flagged = Some(is_set));
     }
 
-    /// The lowest UIDNEXT that a SELECT may show which begins after this.
+    /// Returns the lowest UIDNEXT that a SELECT started after this call may report.
     pub(super) fn floor(&self, account: u32, place: Place) -> u32 {
         self.book(account).mailboxes.entry(place).or_default().floor
     }
 
-    /// A mailbox was selected, after `floor` was asked for.
+    /// Checks and records a SELECT result. `floor` must have been read before the SELECT.
     pub(super) fn selected(&self, account: u32, place: Place, floor: u32, selected: Selected) -> Result<(), Violation> {
         let mut book = self.book(account);
         let uids = book.mailboxes.entry(place).or_default();
@@ -225,7 +226,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// A message was seen in a mailbox.
+    /// Records that a message was seen in a mailbox.
     pub(super) fn saw(
         &self,
         account: u32,
@@ -254,7 +255,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Where messages are for certain.
+    /// Returns the messages whose location is certain.
     pub(super) fn certain(&self, account: u32) -> Certain {
         let book = self.book(account);
         let places = book
@@ -264,7 +265,7 @@ impl Ledger {
         Certain(places.collect())
     }
 
-    /// Holds what was seen against what was certain before anybody looked, unless it has changed since.
+    /// Checks a view against what was certain before it was read, except for messages that have changed since.
     pub(super) fn compare(&self, account: u32, before: &Certain, view: &View) -> Result<(), Violation> {
         let now = self.certain(account);
         for (number, place) in &before.0 {
@@ -275,7 +276,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Holds what a node shows at the end, when nobody changes anything any more, against everything that is known.
+    /// Checks a node's final view, after all changes have stopped, against the whole ledger.
     pub(super) fn settle(&self, account: u32, view: View) -> Result<(), Violation> {
         let mut book = self.book(account);
         for (number, fate) in &book.fates {
@@ -331,7 +332,7 @@ impl Fate {
         }
     }
 
-    /// Where it is, if there is only one place.
+    /// Returns the location, if only one is possible.
     fn place(&self) -> Option<Option<Place>> {
         match self.places() {
             [place] => Some(*place),
@@ -488,7 +489,7 @@ mod tests {
         let floor = ledger.floor(ACCOUNT, Place::Inbox);
         assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(4)).is_err());
         assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(9)).is_ok());
-        // One that began before the other ended.
+        // A SELECT that began before the other one ended.
         assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(5)).is_ok());
         let floor = ledger.floor(ACCOUNT, Place::Inbox);
         assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(8)).is_err());

@@ -1,4 +1,4 @@
-//! Looking at an account: at what nodes show in the middle of it all, and at everything when it is over.
+//! Checks of an account: spot checks during the run, and a full scan at the end.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use super::message;
 use super::world::{Fault, Visit, World, user};
 use crate::process::client::{self, Fetched, Imap};
 
-/// Looks at an account while clients work on it: what was certain before is there.
+/// Checks, while clients work on an account, that it has every message that was certain beforehand.
 pub(super) fn look(world: &World, visit: Visit, account: u32) -> Result<(), Violation> {
     patiently(visit, &format!("looking at {}", user(account)), || {
         let before = world.ledger.certain(account);
@@ -20,7 +20,7 @@ pub(super) fn look(world: &World, visit: Visit, account: u32) -> Result<(), Viol
     .map_err(|violation| at_node(visit, &violation))
 }
 
-/// Looks at every byte of an account, when no client works on it any more.
+/// Checks every byte of an account after all clients have stopped.
 pub(super) fn scan(world: &World, visit: Visit, account: u32) -> Result<(), Violation> {
     patiently(visit, &format!("reading all of {}", user(account)), || {
         let mut session = visit.imap(world, account)?;
@@ -43,7 +43,7 @@ fn at_node(visit: Visit, violation: &Violation) -> Violation {
     Violation(format!("at n{}: {violation}", visit.node))
 }
 
-/// Tries until the server no longer asks to try later; nothing is done to the node meanwhile.
+/// Retries while the server answers with temporary failures. No fault is injected into the node meanwhile.
 pub(super) fn patiently<T>(
     visit: Visit,
     what: &str,
@@ -75,8 +75,8 @@ fn view(
     Ok(view)
 }
 
-/// Selects a mailbox and fetches a section of its messages from a UID on, with all that the ledger has to say of it.
-/// `first` of 0 stands for the newest few.
+/// Selects a mailbox, fetches a section of its messages from UID `first` on, and checks the results against the ledger. A `first`
+/// of 0 means the newest few messages.
 pub(super) fn open(
     world: &World,
     session: &mut Imap,
@@ -126,7 +126,7 @@ fn intact(world: &World, account: u32, number: u32, stored: &[u8]) -> Result<(),
     }
 }
 
-/// How many messages POP3 shows, each with an id of its own.
+/// Returns the number of messages that POP3 lists, and checks that their ids are unique.
 fn unique_ids(world: &World, visit: Visit, account: u32) -> Result<usize, Fault> {
     let mut session = visit.pop3(world, account)?;
     let rows = session.uidl()?;

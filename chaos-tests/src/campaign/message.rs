@@ -1,4 +1,4 @@
-//! The messages of a run: each is known by a number, and made anew from seed and number wherever it is compared.
+//! The messages of a run. Each has a number, and is regenerated from the seed and that number for comparisons.
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -24,7 +24,7 @@ pub(super) fn bytes(seed: u64, number: u32) -> Vec<u8> {
     )
     .into_bytes();
     while out.len() < end {
-        // Dots at the start of lines, and lines that are empty.
+        // Include leading dots and empty lines.
         if rng.random_range(0..8) == 0 {
             out.extend_from_slice(&b"..."[..rng.random_range(0..3)]);
         }
@@ -43,7 +43,7 @@ pub(super) fn number(header: &[u8]) -> Option<u32> {
     number.parse().ok()
 }
 
-/// What is wrong with a message that was delivered to `user`, or appended, and is stored so.
+/// Describes what is wrong with the stored form of a delivered or appended message, if anything.
 pub(super) fn fault(stored: &[u8], sent: &[u8], delivered_to: Option<&str>) -> Option<String> {
     let Some(prefix) = stored.strip_suffix(sent) else {
         return Some(format!(

@@ -1,14 +1,12 @@
-//! Faults strike a cluster round by round, while mail comes in and is worked on; then every message is asked for at every
-//! node. [`work_during`] does the same around anything else that is done to a cluster.
+//! Injects faults into a cluster round by round while clients deliver and change mail, then verifies every message at every node.
+//! [`work_during`] runs the same load and checks around any other operation on a cluster.
 //!
-//! What may strike is in [`Harm`]. Meanwhile clients deliver over SMTP at n1, over LMTP at n2 and append over IMAP at n3, or
-//! where they find a node that is up; others flag, move and remove messages over IMAP and POP3. What must hold is in
-//! [`ledger`].
+//! [`Harm`] lists the faults. Clients deliver over SMTP at n1 and over LMTP at n2, and append over IMAP at n3, or fail over to a
+//! node that is up. Other clients flag, move and remove messages over IMAP and POP3. [`ledger`] lists the checked properties.
 //!
-//! Everything random is drawn from one seed; when what happens is up to the machine, so that a seed makes a schedule and
-//! not a run.
+//! All randomness comes from one seed. Timing depends on the machine, so a seed reproduces a schedule but not an exact run.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
 mod curator;
 mod harm;
@@ -36,7 +34,7 @@ pub(crate) use self::world::World;
 use crate::fault_fs::Lost;
 use crate::process::{Cluster, OwnNetwork, Shape};
 
-/// The clusters that clients work on.
+/// The shape of the clusters under test.
 pub(crate) const SHAPE: Shape = Shape {
     nodes: NODES,
     shelves: SHELVES,
@@ -44,30 +42,30 @@ pub(crate) const SHAPE: Shape = Shape {
     accounts: ACCOUNTS,
 };
 
-/// What must never be, and was. The text says what, where and when.
+/// A violated invariant. The text says what, where and when.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Violation(String);
 
-/// What one or more runs did, to be sure that they did something.
+/// Statistics of one or more runs, which show that the runs did real work.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    /// How often each harm struck, and the longest that a session then waited for a reply whose own node was not struck.
+    /// For each fault: how often it was injected, and the longest wait for a reply in a session at an unaffected node.
     pub harms: BTreeMap<Harm, (u32, Duration)>,
-    /// What power cuts took.
+    /// The data lost in power cuts.
     pub lost: Lost,
-    /// What clients did and met.
+    /// Counts of client operations and outcomes.
     pub counts: Counts,
-    /// The longest that a node took from its start until it served and every group was led.
+    /// The longest time from a node's start until it served and every group had a leader.
     pub longest_restart: Duration,
-    /// The longest that a shelf was not in use, or a node put its clients off, after what was wrong with it had ended.
+    /// The longest time after a fault ended that a shelf stayed unused or a node returned temporary failures.
     pub longest_return: Duration,
-    /// The longest that it took until a shelf with a rotten file was read whole and every group had all its replicas.
+    /// The longest time until a shelf with a corrupt file was fully read and every group had all its replicas.
     pub longest_repair: Duration,
 }
 
 impl Report {
-    /// Sees that a run was not about nothing.
+    /// Asserts that a run did real work.
     ///
     /// # Panics
     /// When one of `counts` is ten or less.
@@ -114,10 +112,10 @@ impl fmt::Display for Report {
     }
 }
 
-/// [`run`] as a part of the suite: clients send less between the strikes, and the report is printed.
+/// [`run`] for the test suite: clients send less between faults, and the report is printed.
 ///
 /// # Panics
-/// When something was that must never be, or the cluster cannot be run at all.
+/// When an invariant is violated, or the cluster cannot be run at all.
 #[must_use]
 pub fn run_in_suite(seed: u64, rounds: u32, harms: &[Harm]) -> Report {
     println!("seed {seed}, {rounds} rounds of {harms:?}");
@@ -129,7 +127,7 @@ pub fn run_in_suite(seed: u64, rounds: u32, harms: &[Harm]) -> Report {
 /// Runs `rounds` rounds on a cluster of its own, each with one of `harms`.
 ///
 /// # Errors
-/// The first thing that did not hold. The cluster's directory is kept then, and the text names it.
+/// The first violation. The cluster's directory is then preserved, and the text names it.
 ///
 /// # Panics
 /// When the cluster cannot be run at all, or there are no harms.
@@ -141,7 +139,7 @@ fn run_under(load: Load, seed: u64, rounds: u32, harms: &[Harm]) -> Result<Repor
     if !harms.contains(&Harm::Partition) {
         return run_here(load, seed, rounds, harms, None);
     }
-    // On a thread of its own, since there is no way back from such a network.
+    // Use a separate thread, because a thread cannot leave the private network again.
     let run = || run_here(load, seed, rounds, harms, Some(&OwnNetwork::enter()));
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
@@ -165,14 +163,14 @@ fn run_here(
     Ok(report)
 }
 
-/// Has clients work on a cluster of [`SHAPE`] while `act` does something to it, and compares every message at every node
-/// afterwards. Returns what the clients did.
+/// Runs clients on a cluster of [`SHAPE`] while `act` operates on it, then verifies every message at every node. Returns the
+/// clients' counts.
 ///
-/// `act` tells the world before a node falls, and when it serves again. Where it damages nothing, `may_rebuild` is false: then
-/// no replica may be given up.
+/// `act` must notify the world before a node goes down and when it serves again. Pass false for `may_rebuild` if `act` damages
+/// nothing: no replica may then be discarded.
 ///
 /// # Errors
-/// The first thing that did not hold. The cluster's directory is kept then, and the text names it.
+/// The first violation. The cluster's directory is then preserved, and the text names it.
 pub(crate) fn work_during(
     cluster: &mut Cluster,
     seed: u64,
@@ -212,7 +210,7 @@ pub(crate) fn work_during(
     Ok(world.counts())
 }
 
-/// Tells all clients to end, also when a panic ends the rounds: the scope waits for them.
+/// Stops all clients when dropped, including on a panic, because the thread scope waits for them.
 struct EndOfClients<'a>(&'a World);
 
 impl Drop for EndOfClients<'_> {
@@ -221,7 +219,7 @@ impl Drop for EndOfClients<'_> {
     }
 }
 
-/// Nothing but damage is a reason to give a copy up.
+/// Checks that no replica was rebuilt. Only damage justifies discarding one.
 fn check_nothing_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
     let events = cluster.events(&[]);
     let is_rebuilding = |kind: &&String| ["shelf-damaged", "replica-planned"].contains(&kind.as_str());
@@ -231,7 +229,7 @@ fn check_nothing_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
     }
 }
 
-/// Asks every node for everything, all at once, and then the cluster for its own opinion.
+/// Scans all nodes concurrently, then runs `holdfast check`.
 fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
     cluster.wait_until_delivered();
     world.ledger.note_all_delivered();

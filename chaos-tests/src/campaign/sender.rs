@@ -1,9 +1,9 @@
-//! Clients that put messages in.
+//! Clients that deliver and append messages.
 //!
 //! Invariants
-//! - Over SMTP and LMTP a message without a reply is sent again, with the same envelope, until it is taken: over LMTP to
-//!   those alone that have not taken it.
-//! - A message that was appended without a reply is never sent again.
+//! - Over SMTP and LMTP, a message without a reply is resent with the same envelope until it is accepted. Over LMTP it is resent
+//!   only to the recipients that have not accepted it.
+//! - An APPEND without a reply is never retried.
 
 use std::thread::{self, Scope, ScopedJoinHandle};
 
@@ -18,15 +18,15 @@ use super::world::{Client, Fault, Visit, World, user};
 use crate::process::client::{Dialect, Trouble};
 use crate::process::limits::LOOK_EVERY;
 
-/// The reply to a message that is there already (docs/developer/delivery.md).
+/// The reply to a duplicate message (docs/developer/delivery.md).
 const SUPPRESSED: &str = "delivered before as";
-/// The reply to a message of which some recipients get it later, since their groups are out of reach.
+/// The reply to a message that is queued for some recipients because their groups are unreachable.
 const QUEUED: &str = "queued as";
 const SMTP_NODE: u16 = 1;
 const LMTP_NODE: u16 = 2;
 const APPEND_NODE: u16 = 3;
 
-/// Starts all of them.
+/// Starts all of these clients.
 pub(super) fn start<'scope>(
     scope: &'scope Scope<'scope, '_>,
     world: &'scope World,
@@ -44,10 +44,10 @@ pub(super) fn start<'scope>(
     (1..=SENDERS).flat_map(of_one).collect()
 }
 
-/// A message on its way.
+/// A message in flight.
 struct Outgoing {
     number: u32,
-    /// Those that have not taken it.
+    /// The recipients that have not accepted it yet.
     accounts: Vec<u32>,
 }
 
@@ -66,7 +66,7 @@ impl Outgoing {
     }
 }
 
-/// The life of a client that delivers.
+/// The main loop of a delivering client.
 fn deliver(world: &World, dialect: Dialect, preferred: u16, client: &mut Client) {
     let mut outgoing = None;
     while world.has_time() && (world.goes_on() || outgoing.is_some()) {
@@ -144,7 +144,7 @@ fn taken(world: &World, dialect: Dialect, account: u32, number: u32, words: &str
     });
 }
 
-/// The life of a client that appends.
+/// The main loop of an appending client.
 fn append(world: &World, client: &mut Client) {
     while world.goes_on() {
         let Some(visit) = world.choose(Some(APPEND_NODE), &mut client.rng) else {

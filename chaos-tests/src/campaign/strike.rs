@@ -1,6 +1,6 @@
-//! The rounds: something strikes, whoever has nothing to do with it is served all the time, and all is well again.
+//! The rounds of a campaign. Each injects a fault, checks that unaffected clients are still served, and ends the fault.
 //!
-//! Invariant: what is spoilt in a round is good again at its end, and every group has all its replicas.
+//! Invariant: at the end of a round its damage is repaired, and every group has all its replicas.
 
 use std::collections::BTreeMap;
 use std::thread;
@@ -18,28 +18,28 @@ use super::{Report, Violation, look};
 use crate::fault_fs::{Calls, Fault, FileKind, Files, LinkError, Listing, Loss};
 use crate::process::{Cluster, OwnNetwork};
 
-/// While what is written goes bad on its way, it does so in one write of so many.
+/// While writes are being corrupted, one write in this many is affected.
 const WRITES_PER_FLIP: u32 = 10;
 
 /// When clients send at their full pace.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Load {
     Always,
-    /// From the beginning of a round until the other nodes have served after its strike.
+    /// From the start of a round until the other nodes have served requests after its fault.
     AroundStrikes,
 }
 
-/// See the module.
+/// Runs the rounds of one campaign.
 pub(super) struct Rounds<'r> {
     world: &'r World,
     cluster: &'r mut Cluster,
-    /// There when nodes are to be cut off.
+    /// Present if the run includes partitions.
     network: Option<&'r OwnNetwork>,
     report: &'r mut Report,
     load: Load,
     rng: StdRng,
     witnesses: Vec<Witness>,
-    /// Of this round.
+    /// The longest pause in the current round.
     longest_pause: Duration,
 }
 
@@ -63,7 +63,7 @@ impl<'r> Rounds<'r> {
         }
     }
 
-    /// So many rounds, in each of them one of `harms`; each strikes before one does so again.
+    /// Runs `rounds` rounds, each with one of `harms`. Every fault is used once before any repeats.
     pub(super) fn run(mut self, rounds: u32, harms: &[Harm]) -> Result<(), Violation> {
         for node in self.cluster.nodes() {
             self.witnesses
@@ -71,7 +71,7 @@ impl<'r> Rounds<'r> {
         }
         let mut struck: BTreeMap<Harm, u32> = BTreeMap::new();
         for round in 1..=rounds {
-            // When many shelves are lost within minutes, a cluster waits for somebody to look, and so would the campaign.
+            // After losing many shelves within minutes, a cluster waits for an operator, which would stall the campaign.
             let may_strike = |harm: &&Harm| **harm != Harm::Rot || harms.len() == 1 || !struck.contains_key(harm);
             let times = |harm: &Harm| struck.get(harm).copied().unwrap_or(0);
             let left = harms.iter().filter(may_strike);
@@ -86,7 +86,7 @@ impl<'r> Rounds<'r> {
             self.world.begin_round(round);
             self.pause(UP_MS_MIN..UP_MS_MAX);
             self.longest_pause = Duration::ZERO;
-            // Copies that the last strike took may still be on their way: two strikes at once are more than a cluster promises.
+            // Replicas lost to the last fault may still be rebuilding. A cluster does not promise to survive two faults at once.
             self.cluster.wait_until_whole();
             self.strike(harm, strikes_all)
                 .map_err(|Violation(what)| Violation(format!("{harm}: {what}")))?;
@@ -128,13 +128,13 @@ impl<'r> Rounds<'r> {
         }
     }
 
-    /// Nothing is expected of these nodes from now on.
+    /// Marks these nodes as down, so that nothing is expected of them.
     fn fall(&mut self, victims: &[u16]) {
         victims.iter().for_each(|node| self.world.falls(*node));
         self.witnesses.retain(|witness| !victims.contains(&witness.node()));
     }
 
-    /// Sees that all others serve while some are down, and starts these again.
+    /// Checks that all other nodes serve while the victims are down, then restarts the victims.
     fn see_and_start(&mut self, victims: &[u16]) -> Result<(), Violation> {
         self.see()?;
         self.pause(0..DOWN_MS_MAX);
@@ -149,7 +149,7 @@ impl<'r> Rounds<'r> {
         self.watch(victims)
     }
 
-    /// Opens sessions at nodes that are there again.
+    /// Opens witness sessions at nodes that are back.
     fn watch(&mut self, nodes: &[u16]) -> Result<(), Violation> {
         for node in nodes {
             self.witnesses
@@ -158,7 +158,7 @@ impl<'r> Rounds<'r> {
         Ok(())
     }
 
-    /// Cuts nodes off from all others, in both directions, and lets them back.
+    /// Partitions nodes from all others in both directions, then reconnects them.
     fn cut_off(&mut self, victims: &[u16]) -> Result<(), Violation> {
         let network = self.network.expect("the cluster is in a network of its own");
         self.fall(victims);
@@ -185,8 +185,8 @@ impl<'r> Rounds<'r> {
         self.watch(victims)
     }
 
-    /// Spoils a shelf, sees that nobody is put off for that, mends it, and sees that it is used again: its node goes on all
-    /// the time.
+    /// Injects a fault into a shelf and checks that it causes no temporary failures for clients. Then ends the fault and checks
+    /// that the shelf is used again. The node keeps running throughout.
     fn spoil_shelf(&mut self, harm: Harm, node: u16) -> Result<(), Violation> {
         let fault = fault(harm, &mut self.rng);
         let number = self.rng.random_range(1..=SHELVES);
@@ -195,7 +195,7 @@ impl<'r> Rounds<'r> {
         self.cluster.wait_until_led();
         self.look_around()?;
         if matches!(fault, Fault::LinkCut(_) | Fault::ReadOnly) {
-            // Nothing may have been asked of it yet.
+            // The shelf may not have received a request yet.
             self.cluster.wait_for_shelf(node, number, &["link-down"]);
         }
         self.pause(0..if harm == Harm::Hang { HANG_MS_MAX } else { DOWN_MS_MAX });
@@ -206,8 +206,8 @@ impl<'r> Rounds<'r> {
         self.see()
     }
 
-    /// Has a file of a shelf rot while its node is down, or whatever is written while it is up, and sees that no group lacks
-    /// anything for it in the end.
+    /// Corrupts a file of a shelf while its node is down, or the shelf's writes while it is up. Checks that every group is
+    /// complete in the end.
     fn rot(&mut self, node: u16) -> Result<(), Violation> {
         let kinds = [
             FileKind::Blob,
@@ -245,7 +245,7 @@ impl<'r> Rounds<'r> {
         Ok(())
     }
 
-    /// Sessions that were there before are still served.
+    /// Checks that existing sessions are still served.
     fn see(&mut self) -> Result<(), Violation> {
         for witness in &mut self.witnesses {
             let waited = witness.look(self.world, &mut self.rng)?;
@@ -257,7 +257,7 @@ impl<'r> Rounds<'r> {
         Ok(())
     }
 
-    /// A few accounts at random nodes hold what they should.
+    /// Checks a few accounts at random nodes.
     fn look_around(&mut self) -> Result<(), Violation> {
         for _ in 0..LOOKS {
             let visit = Visit::at(self.world, self.rng.random_range(1..=NODES));
@@ -266,13 +266,13 @@ impl<'r> Rounds<'r> {
         self.world.verdict()
     }
 
-    /// A part of the schedule: how long something goes on is up to the seed.
+    /// Sleeps for a duration drawn from the seed, as part of the schedule.
     fn pause(&mut self, ms: std::ops::Range<u64>) {
         thread::sleep(Duration::from_millis(self.rng.random_range(ms)));
     }
 }
 
-/// What is wrong with a shelf this time.
+/// Chooses the file system fault for this round.
 fn fault(harm: Harm, rng: &mut StdRng) -> Fault {
     let errors = [LinkError::NotConnected, LinkError::Io, LinkError::Stale];
     let error = *errors.choose(rng).expect("there are some");

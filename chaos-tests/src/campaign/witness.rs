@@ -1,5 +1,5 @@
-//! Sessions that stay at one node and do nothing, until another one is struck: then they must still be served, after a
-//! pause at worst (DESIGN P5).
+//! Sessions that stay idle at one node until a fault hits another node. They must then still be served, at worst after a pause
+//! (DESIGN P5).
 
 use std::time::{Duration, Instant};
 
@@ -12,10 +12,10 @@ use super::message;
 use super::world::{Fault, Visit, World, user};
 use crate::process::client::Imap;
 
-/// A mailbox in which nothing happens but what witnesses do.
+/// A mailbox that only witnesses use.
 const QUIET: &str = "Drafts";
 
-/// See the module.
+/// A long-lived session that checks that its node keeps serving.
 pub(super) struct Witness {
     visit: Visit,
     account: u32,
@@ -26,12 +26,12 @@ pub(super) struct Witness {
 enum Task {
     /// Has the INBOX open.
     Selected,
-    /// Waits for news of the quiet mailbox, which had so many messages.
+    /// In IDLE on the quiet mailbox, which had this many messages.
     Idles(u32),
 }
 
 impl Witness {
-    /// Those of one node. The account of the one that idles is nobody else's.
+    /// Opens the witnesses of one node. The one in IDLE has an account to itself.
     pub(super) fn of_node(world: &World, node: u16, rng: &mut StdRng) -> Result<[Self; 2], Violation> {
         let visit = Visit::at(world, node);
         let open = |account: u32, idles: bool| {
@@ -60,7 +60,7 @@ impl Witness {
         self.visit.node
     }
 
-    /// Goes on after something was struck; says how long that took.
+    /// Uses the session after a fault. Returns how long that took.
     pub(super) fn look(&mut self, world: &World, rng: &mut StdRng) -> Result<Duration, Violation> {
         let started = Instant::now();
         let outcome = match self.task {
@@ -91,7 +91,7 @@ impl Witness {
         )
     }
 
-    /// A message that is appended at any node is told to the session that idles at this one.
+    /// Appends a message at any node and checks that this node notifies the session in IDLE.
     fn hear(&mut self, world: &World, exists: u32, rng: &mut StdRng) -> Result<(), Fault> {
         let elsewhere = world.choose(None, rng).unwrap_or(self.visit);
         patiently(elsewhere, "appending what a witness waits for", || {

@@ -1,7 +1,7 @@
-//! What all clients of a run share: where the nodes are, which of them were struck when, the ledger, and whether to go on.
+//! State shared by all clients of a run: node addresses, the fault history of each node, the ledger, and the stop flag.
 //!
-//! Invariant: a node's good time ends before it is struck. So a session that was begun in a good time that still goes on had
-//! no reason to break.
+//! Invariant: a node's healthy period ends before a fault is injected into it. A session that began in the current healthy period
+//! therefore has no reason to break.
 
 use std::fmt;
 use std::ops::AddAssign;
@@ -20,14 +20,14 @@ use super::limits::{ACCOUNTS, CALM_PACE_MS_MAX, DRAIN_WITHIN, PACE_MS_MAX, PUT_O
 use crate::process::Cluster;
 use crate::process::client::{Dialect, Imap, Pop3, Smtp, Trouble};
 
-/// What POP3 says of a maildrop that another session has open (RFC 2449).
+/// The POP3 response code for a maildrop that another session has locked (RFC 2449).
 const MAILDROP_LOCKED: &str = "[IN-USE]";
 
 /// Why a client's visit ended early.
 pub(super) enum Fault {
-    /// Something that a server may do when nodes die.
+    /// A failure that is allowed when nodes die.
     Trouble(Trouble),
-    /// Something that must not be.
+    /// A violated invariant.
     Violation(Violation),
 }
 
@@ -43,10 +43,10 @@ impl From<Violation> for Fault {
     }
 }
 
-/// One of those that work on mail: its share of what is random, and its patience.
+/// The state of one client: its random number generator and its wait timer.
 pub(super) struct Client {
     pub(super) rng: StdRng,
-    /// Since when nothing is done for it, though some node is up.
+    /// Since when the client has made no progress although some node is up.
     waits_since: Instant,
 }
 
@@ -58,18 +58,18 @@ impl Client {
         }
     }
 
-    /// Something was done for it, or nobody is there who could.
+    /// Resets the wait timer, after progress or when no node is up.
     pub(super) fn reset_wait(&mut self) {
         self.waits_since = Instant::now();
     }
 }
 
-/// What clients did and met.
+/// Counts of client operations and outcomes.
 #[derive(Clone, Debug, Default)]
 pub struct Counts {
-    /// Messages taken over SMTP, each recipient counted.
+    /// Messages accepted over SMTP, counted per recipient.
     pub smtp: u32,
-    /// Messages taken over LMTP, each recipient counted.
+    /// Messages accepted over LMTP, counted per recipient.
     pub lmtp: u32,
     /// Messages appended.
     pub appended: u32,
@@ -81,11 +81,11 @@ pub struct Counts {
     pub deleted: u32,
     /// Flags changed.
     pub flagged: u32,
-    /// Messages sent again, and found to be there already.
+    /// Resent messages that the server recognized as duplicates.
     pub suppressed: u32,
-    /// Commands whose outcome nobody knew.
+    /// Commands with an unknown outcome.
     pub unanswered: u32,
-    /// Commands that a server asked to try again later.
+    /// Commands that got a temporary failure.
     pub put_off: u32,
 }
 
@@ -148,7 +148,7 @@ impl Node {
     }
 }
 
-/// See the module.
+/// The state shared by all clients of a run.
 pub(crate) struct World {
     pub(super) seed: u64,
     pub(super) ledger: Ledger,
@@ -161,14 +161,14 @@ pub(crate) struct World {
     counts: Mutex<Counts>,
 }
 
-/// A client's time at a node, in one good time of the node.
+/// A client's session at a node, within one healthy period of that node.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Visit {
     pub(super) node: u16,
     strikes: u32,
 }
 
-/// Log-in name of an account, from 1.
+/// Returns the login name of an account. Accounts are numbered from 1.
 pub(super) fn user(account: u32) -> String {
     format!("user{account}@demo.test")
 }
@@ -179,7 +179,7 @@ impl World {
         Self::of_nodes(cluster.nodes().map(node).collect(), seed)
     }
 
-    /// With one node, where nobody listens.
+    /// Creates a world with one node, on whose ports nothing listens.
     #[cfg(test)]
     pub(super) fn nowhere() -> Self {
         Self::of_nodes(vec![Node::with_ports(|_| 0)], 1)
@@ -226,13 +226,13 @@ impl World {
         self.round.load(Ordering::SeqCst)
     }
 
-    /// A node is about to be struck, or stopped.
+    /// Records that a node is about to fail or be stopped.
     pub(crate) fn falls(&self, node: u16) {
         self.node(node).is_up.store(false, Ordering::SeqCst);
         self.node(node).strikes.fetch_add(1, Ordering::SeqCst);
     }
 
-    /// A node serves again.
+    /// Records that a node serves again.
     pub(crate) fn rises(&self, node: u16) {
         self.node(node).is_up.store(true, Ordering::SeqCst);
     }
@@ -242,7 +242,7 @@ impl World {
         self.last_number.fetch_add(1, Ordering::SeqCst) + 1
     }
 
-    /// Tells all clients to come to an end.
+    /// Signals all clients to stop.
     pub(super) fn stop(&self) {
         *self.stopped_at.lock().expect("no client panics") = Some(Instant::now());
     }
@@ -258,7 +258,7 @@ impl World {
         stopped_at.is_none_or(|at| at.elapsed() < DRAIN_WITHIN) && self.verdict().is_ok()
     }
 
-    /// Takes note of something that must not be; the first counts.
+    /// Records a violation. Only the first one is reported.
     pub(super) fn violate(&self, violation: Violation) {
         self.violation
             .lock()
@@ -266,7 +266,7 @@ impl World {
             .get_or_insert(violation);
     }
 
-    /// The first thing that clients met and that must not be.
+    /// Returns the first violation that a client found.
     pub(crate) fn verdict(&self) -> Result<(), Violation> {
         self.violation
             .lock()
@@ -285,7 +285,7 @@ impl World {
 
     /// The preferred node if it is up, else another one; `None` when none is.
     pub(super) fn choose(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<Visit> {
-        // Each visit begins before it is asked whether the node is up: one that falls in between counts as struck.
+        // Begin each visit before checking that the node is up, so that a node that fails in between counts as failed.
         let visits = (1..).zip(&self.nodes).map(|(node, _)| Visit::at(self, node));
         let is_up = |visit: &Visit| self.node(visit.node).is_up.load(Ordering::SeqCst);
         let up: Vec<Visit> = visits.filter(is_up).collect();
@@ -298,9 +298,9 @@ impl World {
         rng.random_range(1..=ACCOUNTS)
     }
 
-    /// Whether what happened to a client may happen: a session may break when its node is struck, and anybody may be put off for
-    /// a while, by a group without a majority or a machine that is too busy for an answer in time. `what` it did is for the
-    /// text.
+    /// Decides whether a client's failure is allowed. A session may break when a fault hits its node. Any client may get
+    /// temporary failures for a while, from a group without a quorum or a machine too busy to answer in time. `what` names the
+    /// operation in the error text.
     pub(super) fn excuse(
         &self,
         client: &mut Client,
@@ -311,7 +311,7 @@ impl World {
         let was_struck = self.node(visit.node).strikes.load(Ordering::SeqCst) != visit.strikes;
         let is_excused = match trouble {
             Trouble::Gone(_) | Trouble::Bye(_) => was_struck,
-            // The lock of a session whose node died runs out after a while.
+            // The lock of a session whose node died expires after a while.
             Trouble::Refused(text) if text.contains(MAILDROP_LOCKED) => true,
             Trouble::Refused(_) => trouble.is_temporary() && client.waits_since.elapsed() < PUT_OFF_WITHIN,
             Trouble::Nonsense(_) => false,

@@ -8,7 +8,7 @@ use super::{Answer, Errand, PASSWORD, Place, Protocol, Sender, Submitter, addres
 #[derive(Debug)]
 pub struct Curl;
 
-/// It says so when a server refuses what it was sent (CURLE_SEND_ERROR, CURLE_WEIRD_SERVER_REPLY, CURLE_UPLOAD_FAILED).
+/// curl's exit codes when a server rejects what it sent (CURLE_SEND_ERROR, CURLE_WEIRD_SERVER_REPLY, CURLE_UPLOAD_FAILED).
 const REFUSED: [i32; 3] = [55, 8, 25];
 
 impl Sender for Curl {
@@ -94,7 +94,7 @@ fn credentials(account: u32) -> String {
 
 fn curl(at: &Place) -> Command {
     let mut curl = Command::new("curl");
-    // A configuration of whoever runs the test does not count.
+    // Ignore the configuration of the user who runs the test.
     curl.args([
         "--disable",
         "--silent",
@@ -136,7 +136,7 @@ fn answer(errand: &Errand, curl: &mut Command) -> Answer {
     }
 }
 
-/// The last reply but the good-bye.
+/// Returns the last reply before the one to QUIT or LOGOUT.
 fn reply(output: &Output) -> String {
     let shown = text(&output.stderr);
     let decides = |line: &&str| !line.starts_with("221 ") && !line.contains("LOGOUT") && !line.starts_with("* BYE");

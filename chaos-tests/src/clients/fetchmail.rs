@@ -9,7 +9,7 @@ use std::process::{Child, Command, Output, Stdio};
 use super::{PASSWORD, Place, address, read};
 use crate::mail::crlf;
 
-/// What becomes of mail that was fetched. It is known by its unique id in any case.
+/// What happens to fetched mail on the server. In both cases fetchmail tracks messages by unique id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fetching {
     /// It stays.
@@ -18,7 +18,7 @@ pub enum Fetching {
     Deleting,
 }
 
-/// Where one account's mail is fetched to.
+/// A fetchmail setup for one account.
 pub struct Fetchmail {
     dir: PathBuf,
     account: u32,
@@ -26,7 +26,7 @@ pub struct Fetchmail {
 }
 
 impl Fetchmail {
-    /// Nothing fetched yet; the directory is there.
+    /// Creates a setup with no fetched mail in an existing directory.
     ///
     /// # Panics
     /// When it cannot be written to.
@@ -43,7 +43,7 @@ impl Fetchmail {
     fn configure(&self, at: &Place) -> PathBuf {
         let keep = match self.fetching {
             Fetching::Keeping => "keep",
-            // Old ones too, whose deletion a broken connection has undone.
+            // Also delete old messages whose deletion was undone by a broken connection.
             Fetching::Deleting => "nokeep flush",
         };
         let port = at.port(995);
@@ -57,7 +57,7 @@ impl Fetchmail {
             script.display()
         );
         let file = self.dir.join("fetchmailrc");
-        // It refuses one that others could read.
+        // fetchmail rejects a configuration file that others can read.
         let options = OpenOptions::new()
             .write(true)
             .create(true)
@@ -72,7 +72,7 @@ impl Fetchmail {
     /// Starts a run at a node.
     ///
     /// # Panics
-    /// When there is no fetchmail.
+    /// When fetchmail is not installed.
     #[must_use]
     pub fn start(&self, at: &Place) -> Child {
         let mut fetchmail = Command::new("fetchmail");
@@ -95,13 +95,13 @@ impl Fetchmail {
             .unwrap_or_else(|error| panic!("{fetchmail:?}: {error}"))
     }
 
-    /// A run at a node, to its end.
+    /// Runs fetchmail against a node to completion.
     #[must_use]
     pub fn run(&self, at: &Place) -> Output {
         self.start(at).wait_with_output().expect("it is a child")
     }
 
-    /// Has fetchmail wait once it has fetched `count` messages in all, until [`Self::go_on`].
+    /// Pauses fetchmail once it has fetched `count` messages in total, until [`Self::go_on`].
     ///
     /// # Panics
     /// When the directory is gone.
@@ -109,10 +109,10 @@ impl Fetchmail {
         fs::write(self.dir.join("hold"), count.to_string()).expect("a file can be written");
     }
 
-    /// Lets it go on.
+    /// Resumes fetchmail.
     ///
     /// # Panics
-    /// When it was not held.
+    /// When it was not paused.
     pub fn go_on(&self) {
         fs::remove_file(self.dir.join("hold")).expect("it was held");
     }
@@ -123,7 +123,7 @@ impl Fetchmail {
         self.paths().len()
     }
 
-    /// What was fetched; lines end with CR LF.
+    /// Returns the fetched messages, with CR LF line endings.
     #[must_use]
     pub fn messages(&self) -> Vec<Vec<u8>> {
         self.paths().iter().map(|path| crlf(&read(path))).collect()

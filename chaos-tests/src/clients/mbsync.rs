@@ -1,4 +1,4 @@
-//! mbsync (isync): a Maildir and an account's mailboxes kept alike, changes on both sides allowed.
+//! mbsync (isync): two-way synchronization of a Maildir and an account's mailboxes.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -23,7 +23,7 @@ pub struct LocalMessage {
     pub flags: BTreeSet<String>,
     /// Lines end with CR LF.
     pub bytes: Vec<u8>,
-    /// Where it is.
+    /// The message's file.
     pub path: PathBuf,
 }
 
@@ -31,7 +31,7 @@ pub struct LocalMessage {
 const LETTERS: [(char, &str); 4] = [('D', "Draft"), ('F', "Flagged"), ('R', "Answered"), ('S', "Seen")];
 
 impl Mbsync {
-    /// An empty copy of an account, in a directory that is there.
+    /// Creates an empty copy of an account in an existing directory.
     #[must_use]
     pub fn new(dir: &Path, account: u32) -> Self {
         Self {
@@ -44,7 +44,8 @@ impl Mbsync {
         self.dir.join("maildir")
     }
 
-    /// The configuration for one node, with one command at a time, so that a kill finds much left to do. What mbsync knows of the account does not depend on it.
+    /// Writes the configuration for one node. It disables pipelining, so that a kill interrupts the run with much left to do.
+    /// mbsync's saved state does not depend on the configuration.
     fn configure(&self, at: &Place) -> PathBuf {
         let maildir = self.maildir();
         fs::create_dir_all(&maildir).expect("a directory can be made");
@@ -65,7 +66,7 @@ impl Mbsync {
     /// Starts a run at a node.
     ///
     /// # Panics
-    /// When there is no mbsync.
+    /// When mbsync is not installed.
     #[must_use]
     pub fn start(&self, at: &Place) -> Child {
         let mut mbsync = Command::new("mbsync");
@@ -77,13 +78,13 @@ impl Mbsync {
         mbsync.spawn().unwrap_or_else(|error| panic!("{mbsync:?}: {error}"))
     }
 
-    /// A run at a node, to its end.
+    /// Runs mbsync against a node to completion.
     #[must_use]
     pub fn run(&self, at: &Place) -> Output {
         self.start(at).wait_with_output().expect("it is a child")
     }
 
-    /// Everything in the Maildir, while no run changes it.
+    /// Returns all messages in the Maildir. No run may be changing it.
     ///
     /// # Panics
     /// When it cannot be read.
@@ -112,7 +113,7 @@ impl Mbsync {
         message_files(&self.maildir()).len()
     }
 
-    /// Files a new message in a mailbox, as a mail program does that works on a Maildir.
+    /// Adds a new message to a mailbox, as a Maildir mail client does.
     ///
     /// # Panics
     /// When there is no such mailbox.
@@ -123,7 +124,7 @@ impl Mbsync {
 }
 
 impl LocalMessage {
-    /// Gives it other flags, as a mail program does that works on a Maildir.
+    /// Sets the message's flags, as a Maildir mail client does.
     ///
     /// # Panics
     /// When it is gone.

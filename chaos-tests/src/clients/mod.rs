@@ -1,7 +1,8 @@
-//! Mail programs that were not written here, driven from tests: swaks, curl, Python's smtplib, imaplib and poplib,
-//! mbsync, fetchmail and mutt. What they agree on, a server of ours did not make up.
+//! Drivers for third-party mail clients: swaks, curl, Python's smtplib, imaplib and poplib, mbsync, fetchmail and mutt. They
+//! check our servers independently of our own code.
 //!
-//! They panic when a program is missing or fails in a way that is not the answer to a message, with all that it wrote.
+//! A driver panics, with the program's full output, if the program is missing or fails for a reason other than the server's reply
+//! to a message.
 //!
 //! Must not know: what a message should look like.
 
@@ -29,14 +30,14 @@ pub use swaks::Swaks;
 /// The password of every account of a demo.
 const PASSWORD: &str = "demo";
 
-/// One message on its way into one account.
+/// One message to send to one account.
 #[derive(Clone, Debug)]
 pub struct Errand {
-    /// Stands in the sender's address, by which the message is known again.
+    /// Appears in the sender's address, which identifies the message later.
     pub id: usize,
     /// Number of the account.
     pub account: u32,
-    /// Where the bytes are.
+    /// The file with the message.
     pub file: PathBuf,
 }
 
@@ -58,33 +59,33 @@ impl Errand {
     }
 }
 
-/// What became of an [`Errand`].
+/// The outcome of an [`Errand`].
 #[derive(Clone, Debug)]
 pub struct Answer {
-    /// The errand's.
+    /// The id of the [`Errand`].
     pub id: usize,
-    /// Whether the server took the message.
+    /// Whether the server accepted the message.
     pub is_accepted: bool,
-    /// The reply that decided, with its code, as far as the client shows it.
+    /// The decisive reply with its code, as far as the client shows it.
     pub reply: String,
 }
 
-/// A program that puts messages in, one node and protocol at a time.
+/// A program that delivers messages, to one node over one protocol at a time.
 pub trait Sender: Sync {
-    /// Of the program.
+    /// Returns the program's name.
     fn name(&self) -> &'static str;
 
     /// Sends over SMTP (port 25) or LMTP (port 24).
     fn deliver(&self, to: &Place, protocol: Protocol, errands: &[Errand]) -> Vec<Answer>;
 }
 
-/// A program that logs in and sends, with nothing set but the server, the address and the password.
+/// A program that authenticates and submits mail, configured with only the server, the address and the password.
 pub trait Submitter: Debug {
     /// Sends a message from one account to another, at port 465 or 587.
     fn submit(&self, at: &Place, standard_port: u16, accounts: (u32, u32), subject: &str) -> Output;
 }
 
-/// By which protocol mail is delivered.
+/// The delivery protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Protocol {
     /// RFC 5321.
@@ -103,19 +104,19 @@ impl Protocol {
     }
 }
 
-/// A node as mail programs see it.
+/// A node as mail clients see it.
 #[derive(Clone, Debug)]
 pub struct Place {
-    /// Its port of a service, less that service's standard port.
+    /// The offset that is added to a service's standard port.
     base_port: u16,
-    /// The certificate of the authority that signed what it shows.
+    /// The certificate of the CA that signed the node's certificate.
     ca: PathBuf,
-    /// Where a client may leave files.
+    /// A directory for client files.
     dir: PathBuf,
 }
 
 impl Place {
-    /// The node of that number; `dir` is for files of clients, of one at a time.
+    /// Returns the node with this number. `dir` is for client files, and only one client may use it at a time.
     #[must_use]
     pub fn new(cluster: &Cluster, node: u16, dir: &Path) -> Self {
         Self {
@@ -137,7 +138,7 @@ impl Place {
     }
 }
 
-/// Runs a program to its end.
+/// Runs a program to completion.
 fn run(command: &mut Command) -> Output {
     let output = command.stdin(Stdio::null()).output();
     output.unwrap_or_else(|error| panic!("{command:?}: {error}"))

@@ -1,4 +1,4 @@
-//! mutt and neomutt, with nothing set but the server, the address and the password.
+//! mutt and neomutt, configured with only the server, the address and the password.
 
 use std::fs;
 use std::process::{Command, Output};
@@ -30,10 +30,10 @@ impl Mutt {
             at,
             &format!("set imap_pass={PASSWORD} pop_pass={PASSWORD} wait_key=no\npush '{keys}'"),
         );
-        // Without it mutt asks whether to create it.
+        // Without this directory, mutt asks whether to create it.
         fs::create_dir_all(at.dir.join("Mail")).expect("a directory can be made");
         let url = format!("{scheme}://{}@localhost:{}/", address(account), at.port(standard_port));
-        // It reads mail only at a terminal.
+        // mutt reads mail only on a terminal.
         let mut script = Command::new("timeout");
         script.args([
             "120",

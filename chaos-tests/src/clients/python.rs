@@ -22,11 +22,11 @@ pub struct Read {
     pub mailbox: String,
     /// UID, or unique id of POP3.
     pub id: String,
-    /// System flags without their backslash, but for Recent; none for POP3.
+    /// System flags without their backslash, except Recent. Empty for POP3.
     pub flags: BTreeSet<String>,
     /// Octets as the server counts them.
     pub size: u64,
-    /// As they came.
+    /// The bytes as received.
     pub bytes: Vec<u8>,
 }
 
@@ -74,8 +74,8 @@ impl Python {
         send("append.py", &arguments, to, errands, answer)
     }
 
-    /// Puts messages into INBOX of an account over IMAP, those of each batch with one command. Gives the tagged replies,
-    /// and for how many messages of a batch the server asked.
+    /// Appends messages to an account's INBOX, with one IMAP command for each batch. Returns each tagged reply and the number of
+    /// messages that the server requested.
     ///
     /// # Panics
     /// When MULTIAPPEND is not offered.
@@ -97,13 +97,14 @@ impl Python {
         lines(&mut command).iter().map(answer).collect()
     }
 
-    /// Reads all mailboxes of accounts over IMAP, in the order in which messages are told. Leaves their flags alone.
+    /// Reads all mailboxes of the accounts over IMAP, in the order in which the server reports the messages. Does not change
+    /// flags.
     #[must_use]
     pub fn read_imap(from: &Place, accounts: &[u32]) -> Vec<Read> {
         fetch("read_imap.py", "uid", 993, from, accounts)
     }
 
-    /// What mail programs can remember of accounts: facts as `remember.py` has them.
+    /// Returns the facts that mail clients may cache about the accounts, in the format of `remember.py`.
     #[must_use]
     pub fn remember(from: &Place, accounts: &BTreeSet<&str>) -> BTreeSet<String> {
         let mut command = script("remember.py");
@@ -113,10 +114,10 @@ impl Python {
         written(&mut command).lines().map(str::to_owned).collect()
     }
 
-    /// Changes mailboxes of an account; `edit.py` says what an edit looks like.
+    /// Changes an account's mailboxes. `edit.py` defines the format of an edit.
     ///
     /// # Panics
-    /// When one does not succeed.
+    /// When an edit fails.
     pub fn edit(at: &Place, account: u32, edits: &[Value]) {
         let plan = plan("edit.py", at, edits);
         let mut command = script("edit.py");
@@ -145,21 +146,21 @@ fn string(value: &Value) -> String {
 
 fn script(name: &str) -> Command {
     let mut command = Command::new("python3");
-    // What it compiles would be left beside the sources.
+    // Python would otherwise leave compiled files beside the sources.
     command
         .arg("-B")
         .arg(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("clients").join(name));
     command
 }
 
-/// Runs a script; gives the objects that it wrote.
+/// Runs a script and returns the objects that it printed.
 fn lines(command: &mut Command) -> Vec<Value> {
     let written = written(command);
     let parse = |line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{command:?}: {error}: {line}"));
     written.lines().map(parse).collect()
 }
 
-/// Runs a script; gives what it wrote.
+/// Runs a script and returns its output.
 fn written(command: &mut Command) -> String {
     let output = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}"));
     let written = text(&output.stdout);
@@ -173,7 +174,7 @@ fn written(command: &mut Command) -> String {
     written
 }
 
-/// What a script is to do, one value a line.
+/// Writes a script's input, one value per line.
 fn plan(name: &str, at: &Place, steps: &[Value]) -> File {
     let path = at.dir.join(format!("{name}.plan"));
     let text: String = steps.iter().map(|step| format!("{step}\n")).collect();

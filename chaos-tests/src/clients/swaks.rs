@@ -10,7 +10,7 @@ use crate::mail::{as_smtp_carries, dot_stuffed};
 #[derive(Debug)]
 pub struct Swaks;
 
-/// Its exit status when the message itself was refused.
+/// The exit status of swaks when the message itself was rejected.
 const REFUSED: i32 = 26;
 
 impl Sender for Swaks {
@@ -39,7 +39,7 @@ impl Submitter for Swaks {
 }
 
 fn deliver(to: &Place, protocol: Protocol, errand: &Errand) -> Answer {
-    // Told to leave the message alone, it wants everything done: dots, and the dot that ends it.
+    // When set to leave the message unchanged, swaks needs it dot-stuffed and with the terminating dot.
     let mut data = dot_stuffed(&as_smtp_carries(&read(&errand.file)));
     data.push(b'.');
     let file = to.dir.join("swaks.data");
@@ -84,7 +84,8 @@ fn deliver(to: &Place, protocol: Protocol, errand: &Errand) -> Answer {
     }
 }
 
-/// The last reply but the good-bye. It shows them behind an arrow of two, one more when encrypted, with stars for bad ones.
+/// Returns the last reply before the one to QUIT. swaks prefixes replies with a two-character arrow, one character longer when
+/// encrypted, and with stars for errors.
 fn reply(shown: &str) -> String {
     let reply = |line: &str| {
         let (arrow, reply) = line.split_at_checked(4)?;

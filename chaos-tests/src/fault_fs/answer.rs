@@ -1,4 +1,4 @@
-//! The one way in which each kind of call is answered.
+//! Sends the FUSE reply for each kind of call.
 
 use std::ffi::OsString;
 use std::time::Duration;
@@ -9,18 +9,18 @@ use fuser::{
 };
 use nix::sys::statvfs::Statvfs;
 
-/// Nothing that is told stays true.
+/// A TTL of zero: the kernel may not cache any reply.
 const FOR_NO_TIME: Duration = Duration::ZERO;
-/// Past the page cache, and without a call at the end that a killed process would wait for.
+/// Bypass the page cache, and skip the flush on close that a killed process would wait for.
 const OPENED: FopenFlags = FopenFlags::FOPEN_DIRECT_IO.union(FopenFlags::FOPEN_NOFLUSH);
 
-/// Where an answer goes.
+/// A FUSE reply handle.
 pub(super) trait Answer: Send + 'static {
     type Value;
 
     fn give(self, outcome: Result<Self::Value, Errno>);
 
-    /// Bytes of a file that the answer is about.
+    /// Returns the number of file bytes that the call transferred.
     fn bytes(_value: &Self::Value) -> u64 {
         0
     }
@@ -113,7 +113,7 @@ impl Answer for ReplyWrite {
     }
 }
 
-/// A row of a directory, and where to go on after it.
+/// A directory entry, and the offset at which the listing continues after it.
 pub(super) type Row = (u64, u64, FileType, OsString);
 
 impl Answer for ReplyDirectory {

@@ -1,4 +1,4 @@
-//! The calls that a process makes of a file system, as far as faults tell them apart.
+//! File system calls, classified as finely as the faults need.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -9,9 +9,9 @@ use super::file_kind::FileKind;
 /// A kind of call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Call {
-    /// A name is looked up in its directory, as before anything that goes by name.
+    /// A name is looked up in its directory. This precedes every call that uses a name.
     Lookup,
-    /// What kind of file it is, how long, whose.
+    /// A file's type, length and owner are read.
     Attributes,
     /// A file is opened for reading.
     Open,
@@ -19,28 +19,28 @@ pub enum Call {
     OpenForWriting,
     /// A directory is listed.
     List,
-    /// Bytes of an open file.
+    /// An open file is read.
     Read,
-    /// Bytes to an open file.
+    /// An open file is written.
     Write,
-    /// Room is reserved for an open file.
+    /// Space is reserved for an open file.
     Allocate,
     /// Length, mode or times are set.
     SetAttributes,
-    /// A new file, directory or link.
+    /// A file, directory or link is created.
     Create,
-    /// A file or directory loses its name.
+    /// A file or directory is unlinked.
     Remove,
-    /// A file or directory gets another name.
+    /// A file or directory is renamed.
     Rename,
     /// A file or directory is made durable.
     Sync,
-    /// How much room there is.
+    /// The free space is queried.
     Space,
 }
 
 impl Call {
-    /// Whether it goes by a name, and not to a file that is open.
+    /// Whether the call uses a name rather than an open file.
     pub(super) fn is_by_name(self) -> bool {
         matches!(
             self,
@@ -62,22 +62,22 @@ impl Call {
         )
     }
 
-    /// Whether it takes room.
+    /// Whether the call consumes disk space.
     pub(super) fn grows(self) -> bool {
         matches!(self, Self::Write | Self::Allocate | Self::Create)
     }
 }
 
-/// A call and what it is about.
+/// A call and its target.
 #[derive(Clone, Debug)]
 pub(super) struct Subject {
     pub(super) call: Call,
     pub(super) kind: FileKind,
-    /// Below the mount point.
+    /// Relative to the mount point.
     pub(super) path: PathBuf,
-    /// The offsets that a read asks for; where a page of a listing begins.
+    /// The byte range of a read, or the start offset of a page of a listing.
     pub(super) range: Option<Range<u64>>,
-    /// Of a call that makes a link: the least that a file system lacks if it refuses that.
+    /// For a call that creates a link: the narrowest [`Links`] restriction that rejects it.
     pub(super) link: Option<Links>,
 }
 

@@ -1,4 +1,4 @@
-//! How many calls a mount has had, and how many bytes went through it.
+//! Call and byte counters of a mount.
 
 use std::collections::BTreeMap;
 

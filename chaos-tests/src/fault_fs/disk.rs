@@ -1,8 +1,8 @@
-//! The directory behind a mount: every call of a file system, done there, with a note of what is not durable.
+//! The backing directory of a mount. Performs every file system call there, and tracks what is not durable.
 //!
 //! Invariants
-//! - A change and its note are made under one lock, so that a power cut finds either both or neither.
-//! - Paths are below the mount point; no call leaves it, since the kernel follows symbolic links by itself.
+//! - A change and its record are made under one lock, so that a power cut sees both or neither.
+//! - Paths are relative to the mount point. No call leaves it, since the kernel resolves symbolic links itself.
 
 use std::collections::HashMap;
 use std::fs::{self, File, Metadata, OpenOptions, Permissions};
@@ -34,7 +34,7 @@ pub(super) enum Open {
     },
 }
 
-/// See the module.
+/// The backing directory, with its open files and unsynced changes.
 pub(super) struct Disk {
     root: PathBuf,
     graves: PathBuf,
@@ -46,7 +46,7 @@ pub(super) struct Disk {
     unsynced_names: UnsyncedNames,
 }
 
-/// What is to be set of a file.
+/// The attributes to set on a file.
 pub(super) struct Settings {
     pub(super) mode: Option<u32>,
     pub(super) len: Option<u64>,
@@ -73,13 +73,13 @@ impl Disk {
         &self.root
     }
 
-    /// Where a file is.
+    /// Returns the path of a file.
     pub(super) fn path(&self, number: u64) -> io::Result<PathBuf> {
         let path = self.names.path(number).map(Path::to_owned);
         path.ok_or_else(|| Errno::ESTALE.into())
     }
 
-    /// Where a name is in a directory.
+    /// Returns the path of a name in a directory.
     pub(super) fn path_in(&self, directory: u64, name: &std::ffi::OsStr) -> io::Result<PathBuf> {
         Ok(self.path(directory)?.join(name))
     }
@@ -111,7 +111,7 @@ impl Disk {
         Ok(attributes(self.names.number(path), &metadata))
     }
 
-    /// Attributes of a file by its number, also when it has lost its name and is still open.
+    /// Returns a file's attributes by inode number, even if it is unlinked but still open.
     pub(super) fn attributes(&self, number: u64) -> io::Result<FileAttr> {
         let metadata = match self.names.path(number) {
             Some(path) => fs::symlink_metadata(self.root.join(path))?,
@@ -158,7 +158,7 @@ impl Disk {
         self.attributes(number)
     }
 
-    /// Opens a file that is there.
+    /// Opens an existing file.
     pub(super) fn open(&mut self, number: u64, for_writing: bool) -> io::Result<u64> {
         let path = self.path(number)?;
         let file = OpenOptions::new()
@@ -169,7 +169,7 @@ impl Disk {
         Ok(self.hold(Open::File { number, file, path }))
     }
 
-    /// Opens a file that is made if it is not there.
+    /// Opens a file, creating it if necessary.
     pub(super) fn create(&mut self, path: PathBuf, mode: u32, is_exclusive: bool) -> io::Result<(FileAttr, u64)> {
         let full = self.root.join(&path);
         let is_new = !full.exists();
@@ -213,7 +213,7 @@ impl Disk {
         Ok(target.into_os_string().into_encoded_bytes())
     }
 
-    /// Puts a file aside until it may be gone.
+    /// Moves a file aside until its removal is durable.
     fn bury(&mut self, path: &Path) -> io::Result<Grave> {
         self.last_grave += 1;
         let at = self.graves.join(self.last_grave.to_string());
@@ -276,7 +276,7 @@ impl Disk {
     pub(super) fn allocate(&mut self, handle: u64, offset: u64, len: u64, mode: i32) -> io::Result<()> {
         let (number, file) = self.file(handle)?;
         let flags = FallocateFlags::from_bits_retain(mode);
-        // Holes and the like would need notes of their own.
+        // Punching holes and similar modes would need their own undo records.
         if !FallocateFlags::FALLOC_FL_KEEP_SIZE.contains(flags) {
             return Err(Errno::EOPNOTSUPP.into());
         }
@@ -285,13 +285,13 @@ impl Disk {
         Ok(nix::fcntl::fallocate(&file, flags, signed(offset)?, signed(len)?)?)
     }
 
-    /// First half of a sync; the file has to be synced between the two, without this lock.
+    /// The first half of a sync. The caller must sync the file between the halves, without holding this lock.
     pub(super) fn begin_sync(&mut self, handle: u64) -> io::Result<(Arc<File>, Sync)> {
         let (number, file) = self.file(handle)?;
         Ok((file, self.unsynced.begin_sync(number)))
     }
 
-    /// The other half.
+    /// The second half of a sync.
     pub(super) fn end_sync(&mut self, sync: &Sync) {
         self.unsynced.end_sync(sync);
     }
@@ -311,7 +311,7 @@ impl Disk {
         self.hold(Open::Directory { entries })
     }
 
-    /// What a directory holds now.
+    /// Returns the current entries of a directory.
     pub(super) fn list(&mut self, number: u64) -> io::Result<Vec<Entry>> {
         let path = self.path(number)?;
         let own = |name: &str| Entry {
@@ -331,7 +331,7 @@ impl Disk {
         Ok(entries)
     }
 
-    /// The listing that a handle goes through from now on.
+    /// Stores the listing that a handle iterates over from now on.
     pub(super) fn keep_listing(&mut self, handle: u64, entries: Vec<Entry>) -> Arc<Vec<Entry>> {
         let entries = Arc::new(entries);
         let open = Open::Directory {
@@ -341,7 +341,7 @@ impl Disk {
         entries
     }
 
-    /// Takes all that is there for durable, and forgets which file has which name. Nobody has a file open any more.
+    /// Treats all current data as durable, and forgets the names of all inodes. No file may be open.
     pub(super) fn forget_all(&mut self) {
         self.unsynced_names.settle_all();
         self.unsynced = Unsynced::default();
@@ -349,7 +349,7 @@ impl Disk {
         self.names.forget_all();
     }
 
-    /// Loses what is not durable. Nobody has a file open any more.
+    /// Discards what is not durable. No file may be open.
     pub(super) fn lose(&mut self, loss: Loss) -> io::Result<Lost> {
         let names = self.unsynced_names.lose(loss)?;
         let lost = self.unsynced.lose(loss)?;

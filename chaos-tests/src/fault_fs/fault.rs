@@ -1,4 +1,4 @@
-//! What can go wrong, as a test says it. The table in docs/developer/testing.md has what a call sees of each.
+//! The faults that a test can inject. The table in docs/developer/testing.md shows the effect of each on a call.
 
 use std::time::Duration;
 
@@ -7,35 +7,35 @@ use nix::errno::Errno;
 use super::call::Call;
 use super::file_kind::FileKind;
 
-/// Something that goes wrong until it is ended.
+/// A fault that lasts until it is ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// No call gets through.
+    /// Every call fails.
     LinkCut(LinkError),
     /// The link is up for a while, then cut for a while, and so on.
     Flapping {
-        /// How long it is up each time, first of all.
+        /// Duration of each up phase. The link starts up.
         up: Duration,
         /// How long it is cut each time.
         down: Duration,
-        /// What calls get meanwhile.
+        /// The error that calls get while the link is cut.
         error: LinkError,
     },
     /// Calls get no answer.
     Hang {
-        /// Which.
+        /// The affected calls.
         calls: Calls,
-        /// How long, from the injection on; `None` is for ever.
+        /// The duration from the injection on; `None` means forever.
         lasting: Option<Duration>,
     },
     /// Each call takes longer.
     Slow {
-        /// Which.
+        /// The affected calls.
         calls: Calls,
-        /// By how much.
+        /// The added delay.
         by: Duration,
     },
-    /// Directories are listed otherwise than they are.
+    /// Directory listings are wrong.
     Listings(Listing),
     /// Files that exist are not found by name.
     Missing {
@@ -44,14 +44,14 @@ pub enum Fault {
     },
     /// A bit of what a read returns is wrong; the file is intact.
     FlippedReads {
-        /// In which files.
+        /// The affected files.
         files: Files,
         /// In one read of so many.
         one_in: u32,
     },
-    /// A bit of what is written is wrong on its way to the file.
+    /// A bit of a write is flipped before it reaches the file.
     FlippedWrites {
-        /// In which files.
+        /// The affected files.
         files: Files,
         /// In one write of so many.
         one_in: u32,
@@ -61,19 +61,19 @@ pub enum Fault {
         /// One read of so many.
         one_in: u32,
     },
-    /// No room is left.
+    /// No free space is left.
     Full,
-    /// Mounted read-only, as some file systems do of themselves after an error.
+    /// The file system is read-only, as some become automatically after an error.
     ReadOnly,
-    /// Nothing can be reached by name; open files stay.
+    /// Access by name is denied. Open files still work.
     NoPermission,
-    /// Syncs are said to be done, and nothing is durable.
+    /// Syncs report success but make nothing durable.
     LyingSyncs,
     /// The file system cannot make such links.
     NoLinks(Links),
 }
 
-/// Which links.
+/// The kinds of links that are not supported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Links {
     /// Symbolic ones.
@@ -86,14 +86,14 @@ pub enum Links {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultId(pub(super) u64);
 
-/// What calls get whose link is cut.
+/// The error that calls get while the link is cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkError {
     /// ENOTCONN, as from a file server that is gone.
     NotConnected,
     /// EIO, as from a device that is gone.
     Io,
-    /// ESTALE, as from a file server that has forgotten us.
+    /// ESTALE, as from a file server that no longer knows the handle.
     Stale,
 }
 
@@ -107,7 +107,7 @@ impl LinkError {
     }
 }
 
-/// Which calls.
+/// Selects the calls that a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Calls {
     /// All of them.
@@ -125,7 +125,7 @@ impl Calls {
     }
 }
 
-/// Which files.
+/// Selects the files that a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Files {
     /// All of them.
@@ -143,13 +143,13 @@ impl Files {
     }
 }
 
-/// How directories are listed.
+/// How directory listings are wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Listing {
     /// With nothing in them.
     Empty,
     /// With wrong letters in their names.
     Garbled,
-    /// Without one name: this one in alphabetical order, modulo their number.
+    /// One name is omitted: the one at this index in alphabetical order, modulo the number of names.
     Without(usize),
 }

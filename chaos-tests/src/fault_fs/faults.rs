@@ -1,6 +1,6 @@
-//! Which faults there are now, and what they make of a call: values and an instant in, a ruling out.
+//! The active faults and their effect on a call. Takes values and an instant, and returns a ruling.
 //!
-//! Invariant: all that is random comes from the seed of the mount.
+//! Invariant: all randomness comes from the mount's seed.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
@@ -20,35 +20,35 @@ struct Active {
     since: Instant,
 }
 
-/// See the module.
+/// The active faults of a mount.
 pub(super) struct Faults {
     seed: u64,
     rng: StdRng,
     last_id: u64,
     active: Vec<Active>,
-    /// While calls are traced.
+    /// Present while calls are traced.
     pub(super) trace: Option<Trace>,
 }
 
-/// What becomes of a call.
+/// The decision on a call.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Ruling {
-    /// It is done, with a twist where there is one.
+    /// The call is performed, possibly with corruption.
     Done(Twist),
     Fails(Errno),
-    /// It waits until then, or until the fault is ended.
+    /// The call waits until the given time, or until the fault is ended.
     Waits(Wait),
 }
 
-/// How a call is done otherwise than it should be.
+/// The corruption to apply to a call.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Twist {
-    /// Says which bit is wrong.
+    /// Selects the bit to flip.
     pub(super) flip: Option<u64>,
     pub(super) is_short: bool,
     pub(super) is_empty: bool,
     pub(super) is_zeroed: bool,
-    /// With the seed of what is wrong in it.
+    /// The listing fault and its seed.
     pub(super) listing: Option<(Listing, u64)>,
     pub(super) is_full: bool,
     pub(super) is_lie: bool,
@@ -91,7 +91,7 @@ impl Faults {
         self.active.iter().any(|active| active.id == id)
     }
 
-    /// What becomes of a call that has waited for `waited` already.
+    /// Decides on a call that has already waited for the faults in `waited`.
     pub(super) fn judge(&mut self, subject: &Subject, now: Instant, waited: &[FaultId]) -> Ruling {
         if let Some(ruling) = self.trace.as_mut().and_then(|trace| trace.judge(subject)) {
             return ruling;

@@ -1,9 +1,9 @@
-//! What a file of a shelf is for, by its name.
+//! Classifies the files of a shelf by name.
 
 use std::ffi::OsStr;
 use std::path::Path;
 
-/// What a file of a shelf is for.
+/// The role of a file in a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FileKind {
     /// A write-ahead log.
@@ -12,18 +12,18 @@ pub enum FileKind {
     Sst,
     /// Bodies.
     Blob,
-    /// Which files the database has.
+    /// The list of the database's files.
     Manifest,
-    /// Which manifest counts.
+    /// The pointer to the current manifest.
     Current,
-    /// Which shelf it is, or which database.
+    /// The identity of the shelf or of the database.
     Identity,
     /// Anything else, directories too.
     Other,
 }
 
 impl FileKind {
-    /// What a file is, by its name.
+    /// Classifies a file by its name.
     pub(crate) fn of(path: &Path) -> Self {
         let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
         match path.extension().and_then(OsStr::to_str) {

@@ -1,7 +1,7 @@
-//! Mounts that a killed test has left behind.
+//! Cleans up mounts that a killed test left behind.
 //!
-//! Invariant: a mount names its process, with the time when that began, so that no process takes another one's mount for
-//! its own, nor a running one's for a dead one's.
+//! Invariant: a mount's source name includes its process and that process's start time. A process therefore never mistakes
+//! another's mount for its own, or a live process's mount for a dead one's.
 
 use std::fs;
 use std::path::PathBuf;
@@ -10,14 +10,14 @@ use nix::mount::{MntFlags, umount2};
 
 const NAME: &str = "holdfast-fault-fs";
 
-/// What mounts of this process are called in the table of mounts.
+/// Returns the source name of this process's mounts in the mount table.
 pub(super) fn source() -> String {
     let process = std::process::id();
     let began = began(process).unwrap_or_default();
     format!("{NAME}:{process}:{began}")
 }
 
-/// Removes the mounts of processes that are gone. Nobody answers calls to them, so that nobody loses anything.
+/// Unmounts the mounts of dead processes. Nothing serves them, so nothing is lost.
 pub(super) fn unmount() {
     let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
     for place in mounts.lines().filter_map(left_behind) {
@@ -26,7 +26,7 @@ pub(super) fn unmount() {
     }
 }
 
-/// Where a line of the table has a mount of ours whose process is gone.
+/// Returns the mount point if this mount table line is one of our mounts and its process is dead.
 fn left_behind(line: &str) -> Option<PathBuf> {
     let (before, after) = line.split_once(" - ")?;
     let source = after.split_whitespace().nth(1)?;
@@ -38,10 +38,10 @@ fn left_behind(line: &str) -> Option<PathBuf> {
     (!is_there).then(|| PathBuf::from(place))
 }
 
-/// When a process began, in ticks since the machine did; `None` when there is no such process.
+/// Returns a process's start time in ticks since boot, or `None` if it does not exist.
 fn began(process: u32) -> Option<String> {
     let status = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
-    // The name of the program may hold anything, and ends with the last bracket.
+    // The program name may contain any character, and ends at the last parenthesis.
     let (_, fields) = status.rsplit_once(") ")?;
     fields.split_whitespace().nth(19).map(str::to_owned)
 }
@@ -65,11 +65,11 @@ mod tests {
         assert_eq!(left_behind(&line("sshfs")), None);
         let place = Some(PathBuf::from("/tmp/a b"));
         let own = std::process::id();
-        // The same number, and another process.
+        // The same PID, reused by another process.
         assert_eq!(left_behind(&line(&format!("{NAME}:{own}:1"))), place);
         assert_eq!(left_behind(&line(&format!("{NAME}:4194305:1"))), place);
     }
-    /// What the kernel makes of the mount of a process that is killed: it stays, and nobody is behind it.
+    /// Simulates the mount of a killed process: it remains, and nothing serves it.
     fn leave_behind(at: &Path) {
         let device = File::options().read(true).write(true).open("/dev/fuse").unwrap();
         let source = format!("{NAME}:4194305:1");

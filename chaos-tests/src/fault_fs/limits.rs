@@ -1,8 +1,8 @@
-//! Every bound of the file system with faults, in one place.
+//! All limits of the fault-injecting file system.
 
-/// Threads that serve one mount. Calls that are held up leave theirs, so that few are enough.
+/// Threads that serve one mount. A few are enough, because blocked calls move to their own threads.
 pub const THREADS: usize = 4;
-/// Bytes that a disk writes whole or not at all: what a power cut may lose one by one.
+/// The disk's atomic write size. A power cut may lose each block independently.
 pub const BLOCK_BYTES: u64 = 4096;
 /// Longest name of a file, in bytes.
 pub const NAME_BYTES_MAX: usize = 255;

@@ -1,4 +1,4 @@
-//! What a directory holds, and what a bad link makes of it.
+//! Directory listings, and how a faulty link corrupts them.
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
@@ -17,7 +17,7 @@ pub(super) struct Entry {
     pub(super) name: OsString,
 }
 
-/// What is told of a directory instead of what it holds.
+/// Returns the corrupted form of a listing.
 pub(super) fn damaged(entries: Vec<Entry>, listing: Listing, seed: u64) -> Vec<Entry> {
     let is_own = |entry: &Entry| entry.name == "." || entry.name == "..";
     match listing {
@@ -44,7 +44,7 @@ pub(super) fn damaged(entries: Vec<Entry>, listing: Listing, seed: u64) -> Vec<E
     }
 }
 
-/// A bit of each other letter is wrong. The kernel takes no name with a slash or NUL in it.
+/// Flips a bit in every other letter. The kernel rejects names that contain a slash or NUL.
 fn garbled(name: &OsStr, rng: &mut StdRng) -> OsString {
     let mut bytes = name.as_bytes().to_vec();
     let first = rng.random_range(0..2_usize.min(bytes.len()));

@@ -1,15 +1,15 @@
-//! A file system that fails on purpose: what is written below a mount point goes to a directory of this machine, and a test
-//! says meanwhile what goes wrong on the way. The table of faults, and what a power cut loses, is in docs/developer/testing.md.
+//! A fault-injecting FUSE file system. Writes below the mount point go to a local backing directory, and a test controls which
+//! faults affect them. docs/developer/testing.md has the table of faults and says what a power cut loses.
 //!
-//! It runs on threads of the test's own process. When that process ends, however it ends, the kernel aborts the connection,
-//! and nobody hangs any more; the dead mount that is left is removed by the next process that mounts.
+//! It runs on threads of the test process. When that process ends for any reason, the kernel aborts the connection, which
+//! releases all blocked callers. The next process that mounts removes the dead mount.
 //!
 //! Invariants
-//! - Nothing is cached: files are opened for direct I/O, names and attributes are valid for no time.
-//! - A call that is held up holds up no other one: it waits on a thread of its own.
-//! - A call of this very process is never held up; it gets EDEADLK. A process in which one thread waits for another one's
-//!   answer cannot be killed: its end waits for the answer, and the answer for its end.
-//! - The directory behind the mount holds what a node has written; what of that is not durable is known here alone.
+//! - Nothing is cached: files are opened for direct I/O, and names and attributes have a TTL of zero.
+//! - A blocked call waits on its own thread, so it blocks no other call.
+//! - A call from the serving process itself is never blocked; it gets EDEADLK. Otherwise the process could not be killed: its
+//!   exit would wait for the reply, and the reply for its exit.
+//! - The backing directory holds everything that a node has written. Only this module knows which part is not durable.
 //!
 //! Must not know: what a shelf is, beyond the names of its files.
 

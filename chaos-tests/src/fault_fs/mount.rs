@@ -1,4 +1,4 @@
-//! One mount, from the outside: made, steered and removed by a test.
+//! The handle with which a test creates, controls and removes a mount.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -24,10 +24,10 @@ use super::rot::{self, Rotten};
 use super::server::{Server, Shared};
 use super::unsynced::{Loss, Lost};
 
-/// Set on a machine without FUSE, this leaves out the tests that need it.
+/// Set this environment variable on a machine without FUSE to skip the tests that need it.
 pub const EXCEPTION: &str = "HOLDFAST_WITHOUT_FUSE";
 
-/// Whether file systems can be mounted here. If not, and [`EXCEPTION`] is set, says why.
+/// Whether file systems can be mounted here. If not, and [`EXCEPTION`] is set, prints the reason.
 ///
 /// # Panics
 /// When they cannot, and [`EXCEPTION`] is not set.
@@ -52,24 +52,24 @@ pub fn may_mount() -> bool {
     false
 }
 
-/// See the module of the crate's `fault_fs`. Unmounted when dropped; what calls wait for then fails.
+/// A mounted fault-injecting file system. Dropping it unmounts it, and blocked calls then fail.
 pub struct Mount {
     at: PathBuf,
     files: PathBuf,
     shared: Arc<Shared>,
     /// `None` while it is not mounted.
     session: Option<BackgroundSession>,
-    /// Keeps the mount in use, so that an abort leaves it there.
+    /// Keeps the mount busy, so that an abort does not unmount it.
     user: Option<File>,
 }
 
 impl Mount {
-    /// Mounts at `at`, a directory that is there. Files are in `behind/files`, which may be there already.
+    /// Mounts on the existing directory `at`. Files are stored in `behind/files`, which may already exist.
     ///
     /// # Errors
-    /// When directories cannot be made, or the system does not let us mount.
+    /// When directories cannot be created, or the mount is not permitted.
     pub fn new(behind: &Path, at: &Path, seed: u64) -> io::Result<Self> {
-        // Others may mount with a helper's help, but could neither abort nor unmount.
+        // Other users can mount through a helper program, but could neither abort nor unmount.
         if !Uid::effective().is_root() {
             return Err(io::Error::new(io::ErrorKind::PermissionDenied, "it takes root"));
         }
@@ -95,28 +95,29 @@ impl Mount {
         &self.at
     }
 
-    /// The files as they are, past all faults. To be read here and not below the mount point by the process that serves it.
+    /// Returns the backing directory, which bypasses all faults. The serving process must read files here, not below the mount
+    /// point.
     #[must_use]
     pub fn files(&self) -> &Path {
         &self.files
     }
 
-    /// From now on something goes wrong, beside what does already.
+    /// Injects a fault in addition to the active ones.
     pub fn inject(&self, fault: Fault) -> FaultId {
         self.shared.steer(|gate| gate.faults.inject(fault, Instant::now()))
     }
 
-    /// Ends one fault. Calls that it held up are done now.
+    /// Ends one fault. Calls that it blocked now proceed.
     pub fn end(&self, fault: FaultId) {
         self.shared.steer(|gate| gate.faults.end(fault));
     }
 
-    /// Ends all faults. What has become of the files stays.
+    /// Ends all faults. Damage to the files remains.
     pub fn heal(&self) {
         self.shared.steer(|gate| gate.faults.end_all());
     }
 
-    /// Notes every call from now on, and has one of them go wrong if `fault` says which.
+    /// Starts recording every call. If `fault` is given, the call that it names goes wrong.
     pub fn trace(&self, fault: Option<(Traced, Wrong)>) {
         let trace = Trace {
             fault,
@@ -125,23 +126,24 @@ impl Mount {
         self.shared.steer(|gate| gate.faults.trace = Some(trace));
     }
 
-    /// Ends [`Self::trace`]. Returns the calls, and whether the fault has struck.
+    /// Ends [`Self::trace`]. Returns the calls, and whether the fault was triggered.
     pub fn end_trace(&self) -> (Vec<Traced>, bool) {
         let trace = self.shared.steer(|gate| gate.faults.trace.take()).unwrap_or_default();
         (trace.calls, trace.has_struck)
     }
 
-    /// Forgets all about the files, so that a test may replace them behind the mount. No process may have any of them open.
+    /// Drops all state about the files, so that a test can replace them in the backing directory. No process may have any of them
+    /// open.
     pub fn forget(&self) {
         self.shared.disk().forget_all();
     }
 
-    /// Every call that is held up now fails, without effect. A killed process ends only when none of its calls is.
+    /// Fails every blocked call, without effect. A killed process cannot exit while one of its calls is blocked.
     pub fn let_go(&self) {
         self.shared.steer(|gate| gate.let_go += 1);
     }
 
-    /// How many calls are held up now.
+    /// Returns the number of blocked calls.
     #[must_use]
     pub fn held_up(&self) -> usize {
         self.shared.steer(|gate| gate.waiting)
@@ -150,15 +152,15 @@ impl Mount {
     /// Flips one bit in each of up to `count` files of a kind, in the files themselves.
     ///
     /// # Errors
-    /// What the directory behind the mount reports.
+    /// I/O errors from the backing directory.
     pub fn rot(&self, files: Files, count: usize, seed: u64) -> io::Result<Vec<Rotten>> {
         rot::rot(&self.files, files, count, seed)
     }
 
-    /// Loses what is not durable. No process may have files open below the mount point any more.
+    /// Discards what is not durable. No process may have files open below the mount point.
     ///
     /// # Errors
-    /// What the directory behind the mount reports.
+    /// I/O errors from the backing directory.
     pub fn lose_unsynced(&self, loss: Loss) -> io::Result<Lost> {
         self.shared.disk().lose(loss)
     }
@@ -169,13 +171,13 @@ impl Mount {
         self.shared.counts().clone()
     }
 
-    /// Aborts the connection to the kernel, as the file `abort` of the connection would: calls in flight fail with
-    /// ECONNABORTED, all later ones with ENOTCONN, until it is mounted anew.
+    /// Aborts the FUSE connection, as a write to its `abort` file would. Calls in flight fail with ECONNABORTED, and later ones
+    /// with ENOTCONN until a remount.
     ///
     /// # Errors
-    /// What the system reports.
+    /// Errors from the operating system.
     pub fn abort(&self) -> io::Result<()> {
-        // A forced unmount begins by that, and then finds the mount in use.
+        // A forced unmount first aborts the connection, and then fails because the mount is busy.
         let outcome = umount2(&self.at, MntFlags::MNT_FORCE);
         self.let_go();
         match outcome {
@@ -184,10 +186,10 @@ impl Mount {
         }
     }
 
-    /// Mounts it again in the same place, after [`Self::abort`] or instead of it. Files that were open stay dead.
+    /// Remounts at the same mount point, after [`Self::abort`] or instead of it. Files that were open remain unusable.
     ///
     /// # Errors
-    /// When the system does not let us.
+    /// When the mount is not permitted.
     pub fn remount(&mut self) -> io::Result<()> {
         self.unmount();
         let mut config = Config::default();
@@ -209,10 +211,10 @@ impl Mount {
     fn unmount(&mut self) {
         self.user = None;
         if let Some(session) = self.session.take() {
-            // Those who still use it get errors from now on.
+            // Remaining users get errors from now on.
             let _ = umount2(&self.at, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
             self.let_go();
-            // How its threads ended is of no use to anybody.
+            // The result of the session's threads does not matter.
             let _ = session.join();
         }
     }

@@ -1,8 +1,8 @@
-//! Numbers for files, as the kernel wants them, and where each file is.
+//! Assigns inode numbers and maps them to paths.
 //!
 //! Invariants
-//! - A number is given once; it means one file for as long as the mount is there, whatever the file is called.
-//! - The kernel asks for a number by a name before each use of that name, since names are valid for no time.
+//! - A number is assigned once. It identifies one file for the lifetime of the mount, across renames.
+//! - The kernel looks a name up before each use, since names have a TTL of zero.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 /// The directory that is mounted.
 pub(super) const ROOT: u64 = 1;
 
-/// See the module. Paths are below the mount point.
+/// The inode table. Paths are relative to the mount point.
 pub(super) struct Names {
     by_path: HashMap<PathBuf, u64>,
     by_number: HashMap<u64, PathBuf>,
@@ -26,7 +26,7 @@ impl Names {
         }
     }
 
-    /// The number of a file that is there.
+    /// Returns the inode number of an existing file.
     pub(super) fn number(&mut self, path: &Path) -> u64 {
         if let Some(number) = self.by_path.get(path) {
             return *number;
@@ -37,17 +37,17 @@ impl Names {
         self.last
     }
 
-    /// Where a file is; `None` once it has no name.
+    /// Returns a file's path, or `None` once it has no name.
     pub(super) fn path(&self, number: u64) -> Option<&Path> {
         self.by_number.get(&number).map(PathBuf::as_path)
     }
 
-    /// A file has a second name.
+    /// Records an additional hard link.
     pub(super) fn linked(&mut self, number: u64, path: &Path) {
         self.by_path.insert(path.to_owned(), number);
     }
 
-    /// A name is gone.
+    /// Records the removal of a name.
     pub(super) fn removed(&mut self, path: &Path) {
         let Some(number) = self.by_path.remove(path) else {
             return;
@@ -61,7 +61,7 @@ impl Names {
         }
     }
 
-    /// A file or directory, and what is below it, has another name.
+    /// Records the rename of a file, or of a directory and its contents.
     pub(super) fn renamed(&mut self, from: &Path, to: &Path) {
         self.removed(to);
         let below: Vec<PathBuf> = self
@@ -84,7 +84,7 @@ impl Names {
         }
     }
 
-    /// Nobody has a file any more, and names may have changed behind our back.
+    /// Forgets all names. For use when no file is open and names may have changed externally.
     pub(super) fn forget_all(&mut self) {
         self.by_path.retain(|_, number| *number == ROOT);
         self.by_number.retain(|number, _| *number == ROOT);

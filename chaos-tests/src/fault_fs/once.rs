@@ -1,4 +1,4 @@
-//! A fault that strikes one call, and the trace from which a test picks that call.
+//! A fault that hits a single call, and the trace from which a test picks that call.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -9,12 +9,12 @@ use super::call::{Call, Subject};
 use super::fault::Listing;
 use super::faults::{Ruling, Twist};
 
-/// One call among all that a program makes. It stays the same call when threads get in each other's way.
+/// Identifies one call of a program, regardless of how its threads interleave.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Traced {
     /// Its kind.
     pub call: Call,
-    /// Below the mount point.
+    /// Relative to the mount point.
     pub path: PathBuf,
     /// How many calls of that kind on that path came before it.
     pub earlier: usize,
@@ -39,7 +39,7 @@ pub enum Wrong {
     PowerCut,
 }
 
-/// The calls since tracing began, and the fault that waits for one of them.
+/// The calls since tracing began, and the pending fault for one of them.
 #[derive(Default)]
 pub(super) struct Trace {
     pub(super) calls: Vec<Traced>,
@@ -48,7 +48,7 @@ pub(super) struct Trace {
 }
 
 impl Trace {
-    /// Notes a call, and says what becomes of it if the fault concerns it.
+    /// Records a call. Returns a ruling if the fault applies to it.
     pub(super) fn judge(&mut self, subject: &Subject) -> Option<Ruling> {
         if self.has_struck && matches!(self.fault, Some((_, Wrong::PowerCut))) {
             return Some(Ruling::Fails(Errno::EIO));

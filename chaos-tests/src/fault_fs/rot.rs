@@ -1,4 +1,4 @@
-//! Bits that go bad in files, behind everybody's back.
+//! Simulates bit rot: silent bit flips in stored files.
 
 use std::fs::{self, OpenOptions};
 use std::io;
@@ -12,10 +12,10 @@ use rand::{RngExt, SeedableRng};
 use super::fault::Files;
 use super::file_kind::FileKind;
 
-/// A bit that is wrong.
+/// The position of a flipped bit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rotten {
-    /// The file, below the mount point.
+    /// The file, relative to the mount point.
     pub path: PathBuf,
     /// The byte.
     pub offset: u64,
@@ -23,12 +23,12 @@ pub struct Rotten {
     pub bit: u8,
 }
 
-/// Flips one bit in each of `count` files, or of as many as there are of those that are not empty.
+/// Flips one bit in each of up to `count` non-empty files.
 pub(super) fn rot(root: &Path, files: Files, count: usize, seed: u64) -> io::Result<Vec<Rotten>> {
     let mut found = Vec::new();
     collect(root, Path::new(""), &mut found)?;
     found.retain(|(path, len)| *len > 0 && files.include(FileKind::of(path)));
-    // In the order of their names, for the seed to mean something.
+    // Sort by name, so that the seed gives a reproducible choice.
     found.sort();
     let mut rng = StdRng::seed_from_u64(seed);
     let chosen: Vec<_> = found.sample(&mut rng, count).cloned().collect();

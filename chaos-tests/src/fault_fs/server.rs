@@ -1,7 +1,7 @@
-//! Calls as the kernel hands them over: counted, judged, done or not, and answered.
+//! The FUSE request handler: counts each call, applies the faults, performs the call if allowed, and replies.
 //!
-//! Invariant: every call is answered once, now or after its wait. Only the end of a file's use is not subject to faults,
-//! since nobody waits for it.
+//! Invariant: every call gets exactly one reply, at once or after its wait. Only the release of a file is exempt from faults,
+//! since no caller waits for it.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -28,18 +28,18 @@ use super::faults::{Faults, Ruling, Twist, Wait};
 use super::limits::NAME_BYTES_MAX;
 use super::listing::damaged;
 
-/// What a mount is, for those who serve it and for those who steer it.
+/// The state of a mount, shared by the serving threads and the controlling test.
 pub(super) struct Shared {
     disk: Mutex<Disk>,
     gate: Mutex<Gate>,
-    /// Told of every change of the gate.
+    /// Notified on every change of the gate.
     changed: Condvar,
     counts: Mutex<Counts>,
 }
 
 pub(super) struct Gate {
     pub(super) faults: Faults,
-    /// How often all that waited was told to give up.
+    /// How often all waiting calls were made to fail.
     pub(super) let_go: u64,
     /// Calls that wait.
     pub(super) waiting: usize,
@@ -68,7 +68,7 @@ impl Shared {
         self.counts.lock().expect("nobody panics with it")
     }
 
-    /// Changes what calls wait for.
+    /// Changes the gate and wakes the waiting calls.
     pub(super) fn steer<T>(&self, change: impl FnOnce(&mut Gate) -> T) -> T {
         let changed = change(&mut self.gate.lock().expect("nobody panics with it"));
         self.changed.notify_all();
@@ -124,11 +124,11 @@ impl Shared {
     }
 }
 
-/// See the module.
+/// The FUSE file system implementation.
 pub(super) struct Server(pub(super) Arc<Shared>);
 
 impl Server {
-    /// Lets a call happen, or not. A wait is spent on a thread of its own.
+    /// Performs or fails a call, as the faults decide. A call that must wait does so on its own thread.
     fn run<R: Answer>(
         &self,
         request: &Request,
@@ -160,7 +160,7 @@ impl Server {
         Subject::new(call, path.unwrap_or_default())
     }
 
-    /// A call about a name in a directory, and where that is.
+    /// Describes a call on a name in a directory. Also returns that name's path.
     fn of_name(&self, call: Call, parent: INodeNo, name: &OsStr) -> (Subject, io::Result<PathBuf>) {
         let path = self.0.disk().path_in(parent.0, name);
         let known = path.as_deref().unwrap_or(Path::new(name));
@@ -176,7 +176,7 @@ impl Server {
     }
 }
 
-/// Whether a thread is one of this process.
+/// Whether a thread belongs to this process.
 fn is_own(thread: u32) -> bool {
     Path::new(&format!("/proc/self/task/{thread}")).exists()
 }
@@ -189,7 +189,7 @@ fn flip(bytes: &mut [u8], which: u64) {
     }
 }
 
-/// As many bytes as there are, up to `size`.
+/// Reads up to `size` bytes, fewer only at the end of the file.
 fn read_at(file: &fs::File, offset: u64, size: usize) -> io::Result<Vec<u8>> {
     let mut bytes = vec![0; size];
     let mut len = 0;

@@ -1,10 +1,10 @@
-//! What of the bytes of files is not durable, and how to lose it: for each file, what its last sync has made durable of
-//! those blocks that were changed since, and how long the file was.
+//! Tracks unsynced file data so that a power cut can discard it. For each file it stores the length and the contents of the
+//! changed blocks as of the last sync.
 //!
 //! Invariants
-//! - A change is noted before it is made, under one lock with it.
-//! - Going back over the generations of a file, the newest first, makes it what its last sync has left.
-//! - A sync that is under way has made nothing durable yet; what is written meanwhile is of the next generation.
+//! - A change is recorded before it is made, under the same lock.
+//! - Undoing a file's generations, newest first, restores its state as of the last sync.
+//! - A sync in progress has made nothing durable yet. Writes during it belong to the next generation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -18,26 +18,26 @@ use rand::{RngExt, SeedableRng};
 
 use super::limits::BLOCK_BYTES;
 
-/// What a power cut takes of what is not durable.
+/// How much of the unsynced data a power cut loses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Loss {
     /// All of it.
     Everything,
-    /// Of each file some blocks, at random, and some of its end; of the changed names the newest few.
+    /// Random blocks and part of the tail of each file, and the newest few name changes.
     Some {
-        /// Decides which.
+        /// Seed for the random choices.
         seed: u64,
     },
 }
 
-/// What a power cut took.
+/// The data lost in a power cut.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lost {
     /// Files with bytes that were not durable.
     pub files: usize,
-    /// Blocks that were changed or added and are as they were, or gone.
+    /// Changed or added blocks that were reverted or removed.
     pub blocks: usize,
-    /// Names that were made, changed or removed and are as they were.
+    /// Creations, renames and removals that were reverted.
     pub names: usize,
 }
 
@@ -58,15 +58,15 @@ struct Changed {
 /// Changes between two syncs.
 struct Generation {
     id: u64,
-    /// Of the file when it began.
+    /// The file's length at the start of the generation.
     len: u64,
-    /// Blocks as they were when it began, as far as they were changed.
+    /// The contents of the changed blocks at the start of the generation.
     old: BTreeMap<u64, Vec<u8>>,
-    /// The next change is of another generation.
+    /// Whether the next change starts a new generation.
     is_closed: bool,
 }
 
-/// See the module. Files by their numbers.
+/// The unsynced changes of all files, by inode number.
 #[derive(Default)]
 pub(super) struct Unsynced {
     files: BTreeMap<u64, Changed>,
@@ -80,7 +80,7 @@ pub(super) struct Sync {
 }
 
 impl Unsynced {
-    /// Bytes are about to be written.
+    /// Records a write before it is made.
     pub(super) fn writes(&mut self, number: u64, file: &Arc<File>, offset: u64, len: u64) -> io::Result<()> {
         let generation = self.generation(number, file)?;
         match len {
@@ -89,7 +89,7 @@ impl Unsynced {
         }
     }
 
-    /// The length is about to change.
+    /// Records a length change before it is made.
     pub(super) fn resizes(&mut self, number: u64, file: &Arc<File>, len: u64) -> io::Result<()> {
         let generation = self.generation(number, file)?;
         generation.keep(file, len, generation.len)
@@ -112,7 +112,7 @@ impl Unsynced {
         Ok(changed.generations.last_mut().expect("just made"))
     }
 
-    /// A sync begins.
+    /// Records the start of a sync.
     pub(super) fn begin_sync(&mut self, number: u64) -> Sync {
         let generations = self.files.get_mut(&number).map(|changed| &mut changed.generations);
         for generation in generations.into_iter().flatten() {
@@ -122,7 +122,7 @@ impl Unsynced {
         Sync { number, up_to }
     }
 
-    /// The sync is done.
+    /// Records the completion of a sync.
     pub(super) fn end_sync(&mut self, Sync { number, up_to }: &Sync) {
         if let Some(changed) = self.files.get_mut(number) {
             changed.generations.retain(|generation| generation.id > *up_to);
@@ -132,12 +132,12 @@ impl Unsynced {
         }
     }
 
-    /// A file is gone for good.
+    /// Forgets a file that is permanently deleted.
     pub(super) fn forget(&mut self, number: u64) {
         self.files.remove(&number);
     }
 
-    /// Loses it.
+    /// Discards unsynced changes as `loss` specifies.
     pub(super) fn lose(&mut self, loss: Loss) -> io::Result<Lost> {
         let mut lost = Lost::default();
         for (number, changed) in std::mem::take(&mut self.files) {
@@ -152,7 +152,7 @@ impl Unsynced {
 }
 
 impl Generation {
-    /// Keeps the blocks between two offsets, as far as the file had them.
+    /// Saves the old contents of the existing blocks between two offsets.
     fn keep(&mut self, file: &File, from: u64, to: u64) -> io::Result<()> {
         let to = to.min(self.len);
         if from >= to {
@@ -172,13 +172,13 @@ impl Generation {
 }
 
 impl Changed {
-    /// How long the file is as far as it is durable, and what its changed blocks held then.
+    /// Returns the file's durable length and the durable contents of its changed blocks.
     fn durable(&self) -> (u64, BTreeMap<u64, &[u8]>) {
         let len = self.generations.first().map_or(0, |first| first.len);
         let mut blocks = BTreeMap::new();
         for (block, bytes) in self.generations.iter().flat_map(|generation| &generation.old) {
             let room = usize::try_from(len.saturating_sub(block * BLOCK_BYTES)).unwrap_or(usize::MAX);
-            // The oldest counts.
+            // The oldest generation wins.
             blocks.entry(*block).or_insert(&bytes[..bytes.len().min(room)]);
         }
         (len, blocks)
@@ -198,7 +198,7 @@ impl Changed {
         let (durable_len, blocks) = self.durable();
         let len = self.file.metadata()?.len();
         if len < durable_len {
-            // It was cut short, wholly or not at all.
+            // A truncation is lost completely or not at all.
             return if rng.random() { self.lose_all() } else { Ok(0) };
         }
         let left = rng.random_range(durable_len..=len);
@@ -211,7 +211,7 @@ impl Changed {
                 continue;
             }
             let (start, end) = (block * BLOCK_BYTES, ((block + 1) * BLOCK_BYTES).min(left));
-            // What is kept of it lies below the durable length, and what lies above was never written.
+            // Saved contents lie below the durable length. Anything above it was never written.
             if let Some(bytes) = blocks.get(&block) {
                 self.file.write_all_at(bytes, start)?;
             }

@@ -1,8 +1,8 @@
-//! Which changes of names are not durable, and how to lose them. A sync of a directory makes those durable that concern
-//! it; one that concerns two directories goes with the first of them that is synced. What loses its name is kept aside
-//! until that is durable.
+//! Tracks unsynced name changes so that a power cut can undo them. A directory sync makes that directory's changes durable. A
+//! change that involves two directories becomes durable with the first of them that is synced. An unlinked file is set aside
+//! until its removal is durable.
 //!
-//! Invariant: undoing the changes, the newest first, makes the directories what their last syncs have left.
+//! Invariant: undoing the changes, newest first, restores the directories as of their last syncs.
 
 use std::fs;
 use std::io;
@@ -13,7 +13,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::unsynced::Loss;
 
-/// A change of names. Paths are below the mount point, graves are files aside.
+/// A name change. Paths are relative to the mount point. Graves are files that were set aside.
 pub(super) enum Change {
     Created {
         path: PathBuf,
@@ -32,13 +32,13 @@ pub(super) enum Change {
     },
 }
 
-/// A file that has lost its name.
+/// An unlinked file that was set aside.
 pub(super) struct Grave {
     pub(super) at: PathBuf,
     pub(super) number: u64,
 }
 
-/// See the module.
+/// The log of unsynced name changes.
 pub(super) struct UnsyncedNames {
     root: PathBuf,
     changes: Vec<Change>,
@@ -54,7 +54,7 @@ impl UnsyncedNames {
         self.changes.push(change);
     }
 
-    /// A directory was synced. Returns the numbers of files that are gone for good.
+    /// Records a directory sync. Returns the inode numbers of the files that are now permanently deleted.
     pub(super) fn synced(&mut self, directory: &Path) -> Vec<u64> {
         let concerned = |change: &mut Change| change.concerns(directory);
         self.changes
@@ -63,12 +63,12 @@ impl UnsyncedNames {
             .collect()
     }
 
-    /// A directory gets another name, and what is below it: that is durable at once, with all that was before.
+    /// Makes all changes so far durable. A directory rename does this, and is itself durable at once.
     pub(super) fn settle_all(&mut self) -> Vec<u64> {
         self.changes.drain(..).filter_map(Change::settle).collect()
     }
 
-    /// Loses them, and says how many.
+    /// Undoes unsynced changes and returns their number.
     pub(super) fn lose(&mut self, loss: Loss) -> io::Result<usize> {
         let kept = match loss {
             Loss::Everything => 0,
@@ -92,17 +92,17 @@ impl Change {
         }
     }
 
-    /// Returns the number of the file that is gone with it, if one is.
+    /// Makes the change durable. Returns the inode number of the file that it deletes, if any.
     fn settle(self) -> Option<u64> {
         let (Self::Removed { grave, .. } | Self::Renamed { grave: Some(grave), .. }) = self else {
             return None;
         };
-        // Nobody looks there.
+        // Nothing reads that directory, so a failure is harmless.
         let _ = fs::remove_file(grave.at);
         Some(grave.number)
     }
 
-    /// What a durable change has taken away meanwhile need not be undone.
+    /// Undoes the change, unless a durable change has since removed its target.
     fn undo(self, root: &Path) -> io::Result<()> {
         let unless_gone = |outcome: io::Result<()>| match outcome {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),

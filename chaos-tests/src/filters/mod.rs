@@ -1,9 +1,10 @@
-//! Real filters stand in the path of a real cluster, and each is killed, hung, and replaced by one that answers nonsense (incident i18).
+//! Runs real filters in the mail path of a real cluster. Each filter is killed, hung, and replaced by one that returns garbage
+//! (incident i18).
 //!
-//! Policy has to decide what becomes of mail meanwhile. The status, the service page and the metrics have to say so within seconds. In
-//! the end each message that got its `250` has to be in its mailbox, once.
+//! During the fault, policy must decide what happens to mail. The status, the service page and the metrics must show the fault
+//! within seconds. At the end, each message that got its `250` must be in its mailbox exactly once.
 //!
-//! Invariant: all of it happens in a network namespace without a link, so no filter reaches an outside service.
+//! Invariant: everything runs in a network namespace without a link, so no filter reaches an outside service.
 
 mod programs;
 
@@ -26,7 +27,7 @@ const SHAPE: Shape = Shape {
     accounts: 1,
 };
 const ACCOUNT: &str = "user1@demo.test";
-/// A probe begins within three seconds, and gets five.
+/// A probe starts within three seconds and times out after five.
 const SHOWN_WITHIN: Duration = Duration::from_secs(12);
 
 #[derive(Clone, Copy, Debug)]
@@ -36,10 +37,10 @@ enum Harm {
     Raving,
 }
 
-/// Runs it, and prints a line for each harm.
+/// Runs the test, and prints a line for each fault.
 ///
 /// # Panics
-/// When something does not hold, or without the rights of root.
+/// When a check fails, or when not run as root.
 pub fn run() {
     let network = OwnNetwork::enter();
     network.resolve_by("127.0.0.1 localhost\n", "nameserver 127.0.0.1\n");
@@ -92,7 +93,7 @@ fn cluster(dir: &Path) -> Cluster {
 struct Run {
     cluster: Cluster,
     sent: u32,
-    /// For each message that got its `250`: its mailbox, and what its header has to say.
+    /// For each message that got its `250`: the expected mailbox and header text.
     taken: BTreeMap<u32, (&'static str, String)>,
 }
 
@@ -134,7 +135,7 @@ impl Run {
         self.refuse("rspamd-refuse", "550 5.7.1 the message looks like spam");
         self.refuse("spamd-refuse", "550 5.7.1 the message looks like spam");
         self.refuse(&(large + "clamd-refuse"), "550 5.7.1 the message has a virus");
-        // By its own first bytes, ClamAV would not take this for mail. The attachment is "clamd-refuse" in base64.
+        // From its first bytes, ClamAV would not recognize this as mail. The attachment is "clamd-refuse" in base64.
         let disguised = format!(
             "X-Mailer: a\r\nX-Padding: a\r\n{}Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\
              Content-Type: application/octet-stream\r\nContent-Transfer-Encoding: base64\r\n\r\nY2xhbWQtcmVmdXNl\r\n--b--\r\n",
@@ -145,7 +146,7 @@ impl Run {
         self.ensure_all_there();
     }
 
-    /// Returns the filter when it is well again.
+    /// Injects the fault, and returns the filter once it is healthy again.
     fn strike(&mut self, program: Program, running: Running, harm: Harm, dir: &Path) -> Running {
         let (name, began) = (program.0, Instant::now());
         let hung = Some(running).filter(|_| matches!(harm, Harm::Hung));
@@ -184,7 +185,7 @@ impl Run {
         running
     }
 
-    /// A move into Junk teaches both spam filters.
+    /// Checks that a move into Junk trains both spam filters.
     fn teach(&self, dir: &Path) {
         let mut imap = self.imap();
         imap.select("INBOX").expect("it is there");

@@ -1,5 +1,5 @@
-//! Debian's rspamd, spamd and clamd with signatures of our own, and what rspamd needs beside it. They use their standard ports, so they
-//! need a network of their own.
+//! Runs Debian's rspamd, spamd and clamd with test signatures, and the services that rspamd needs. They use their standard ports,
+//! so they need a private network.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
@@ -17,10 +17,10 @@ use tempfile::TempDir;
 use crate::machines::blocks;
 use crate::process::client::patiently;
 
-/// Where the quickstart writes its settings of rspamd.
+/// The directory to which the quickstart writes its rspamd settings.
 const RSPAMD_DIR: &str = "/etc/rspamd";
 
-/// What the filters know, and where they keep their files. Runs in their directory, after the settings of the quickstart.
+/// Sets up the filters' rules and data directories. Runs in their directory, after the quickstart's settings are applied.
 const SET_UP: &str = r#"
 mkdir rspamd/override.d spamd clamd
 # Compiling all rules and public suffixes would take most of the trial's time.
@@ -67,10 +67,10 @@ pub(super) const FILTERS: [Program; 3] = [
     Program("clamd", 3_310, "clamd --config-file clamd.conf"),
 ];
 
-/// Makes the directory of the programs.
+/// Creates the programs' directory.
 pub(super) fn set_up() -> TempDir {
     let dir = TempDir::with_prefix("holdfast-filters-").expect("a directory");
-    // spamd gives up the rights of root.
+    // spamd drops root privileges.
     fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("it is ours");
     let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md")).expect("its blocks are in order");
     let settings = quickstart.iter().find(|block| block.text.contains(RSPAMD_DIR));
@@ -85,7 +85,7 @@ pub(super) fn set_up() -> TempDir {
     dir
 }
 
-/// Rspamd and spamd each know one message as spam.
+/// Checks that rspamd and spamd have each learned one message as spam.
 pub(super) fn ensure_one_lesson(dir: &Path) {
     let script = "redis-cli hget RS learns_spam | grep -qx 1\n\
                   sa-learn --dbpath spamd/bayes --dump magic | grep -q ' 1  *0  *non-token data: nspam'";
@@ -104,7 +104,7 @@ fn shell(dir: &Path, script: &str) -> Command {
 pub(super) struct Running(Child);
 
 impl Program {
-    /// Returns once it listens.
+    /// Starts the program and waits until it listens.
     pub(super) fn start(self, dir: &Path) -> Running {
         let Self(name, port, command) = self;
         let path = dir.join(format!("{name}.out"));
@@ -124,16 +124,16 @@ impl Program {
         running
     }
 
-    /// Answers nonsense at its port, once that is free.
+    /// Starts an impostor that returns garbage on the program's port, once the port is free.
     pub(super) fn impostor(self) -> Impostor {
         let listener = patiently(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("its port is free");
         let serve = move || {
-            // A connection without a question is the sign to end.
+            // A connection without a request is the signal to stop.
             for mut stream in listener.incoming().flatten() {
                 if matches!(stream.read(&mut [0; 1 << 16]), Ok(0)) {
                     return;
                 }
-                // The node may have heard enough.
+                // The node may have closed the connection.
                 let _ = stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 12\r\n\r\n<b>\x1b[31m\xff OK\0");
             }
         };
@@ -149,17 +149,17 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // It may have exited already.
         let _ = self.signal(Signal::SIGKILL).and(self.0.wait());
     }
 }
 
-/// See [`Program::impostor`]. It gives up the port when it is dropped.
+/// See [`Program::impostor`]. Releases the port when dropped.
 pub(super) struct Impostor(u16, Option<JoinHandle<()>>);
 
 impl Drop for Impostor {
     fn drop(&mut self) {
-        // Without a listener it has ended already.
+        // If nothing listens, the thread has already ended.
         drop(TcpStream::connect(("127.0.0.1", self.0)));
         let _ = self.1.take().map(JoinHandle::join);
     }

@@ -1,6 +1,7 @@
-//! The state of an account, and claims about it: what a response says that it was, or that a command did to it, at one instant.
+//! The state of an account, and claims about it. A claim is what a response says about the state, or about a command's effect, at
+//! one instant.
 //!
-//! Must not know: connections, and in which order claims come.
+//! Must not know: connections, and the order in which claims arrive.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -10,7 +11,7 @@ use super::command::{Change, Content, Flags};
 
 /// A line of the transcript, as a point in time.
 pub(super) type Line = usize;
-/// The end of a command that never got its answer.
+/// The end of a command that got no answer.
 pub(super) const NEVER: Line = Line::MAX;
 
 /// From the line of a command to that of its answer.
@@ -24,20 +25,20 @@ pub(super) struct Span {
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Which {
     Uid(u32),
-    /// The key under which the history notes the UID, if the session ever learns it.
+    /// The key under which the history records the UID, if the session ever learns it.
     Slot(usize),
 }
 
-/// What a name can be.
+/// What a mailbox name refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Nothing,
-    /// It only has others below it: `\Noselect`.
+    /// Only a parent of other names: `\Noselect`.
     Level,
     Mailbox,
 }
 
-/// What is said of one message.
+/// A statement about one message.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Fact {
     Exists,
@@ -49,12 +50,12 @@ pub(super) enum Fact {
     IsNot(Content),
 }
 
-/// Where messages go.
+/// The destination of new messages.
 #[derive(Clone, Debug)]
 pub(super) enum Target {
     /// The UIDVALIDITY and the new UIDs, as the answer gives them.
     Told(u32, Vec<u32>),
-    /// No answer came. A RENAME may have come between the look at the name and the change.
+    /// No answer came. A RENAME may have happened between the name lookup and the change.
     Named(String),
 }
 
@@ -66,12 +67,12 @@ pub(super) enum Before {
     Gone,
 }
 
-/// A mailbox is given by its UIDVALIDITY wherever a RENAME must not matter.
+/// A statement about the account. It identifies a mailbox by UIDVALIDITY wherever a RENAME must not matter.
 #[derive(Clone, Debug)]
 pub(super) enum Claim {
     /// A name is one of these kinds, or else the given mailbox is deleted.
     Name(String, &'static [Kind], Option<u32>),
-    /// A name leads to a mailbox. `values` are as in STATUS. Its UIDNEXT is at most `uid_next_max`.
+    /// A name refers to a mailbox. `values` are as in STATUS. Its UIDNEXT is at most `uid_next_max`.
     Mailbox {
         name: String,
         validity: u32,
@@ -98,7 +99,7 @@ pub(super) enum Claim {
     Copy {
         validity: u32,
         named: Vec<u32>,
-        /// Those of them that were there, if an answer says so.
+        /// The messages that existed, if the answer lists them.
         copied: Option<Vec<u32>>,
         target: Target,
         moves: bool,
@@ -114,7 +115,7 @@ pub(super) enum Claim {
 }
 
 impl Claim {
-    /// Whether it only looks. Such a claim may still teach the model a UIDVALIDITY.
+    /// Whether the claim is read-only. Such a claim may still reveal a UIDVALIDITY to the model.
     pub(super) fn is_read(&self) -> bool {
         matches!(
             self,
@@ -129,7 +130,7 @@ impl Claim {
         )
     }
 
-    /// Puts in the UIDs that sessions have learned since.
+    /// Fills in the UIDs that sessions have learned since the claim was made.
     pub(super) fn resolve(&mut self, uids: &[Option<u32>]) {
         let resolve = |which: &mut Which| {
             if let Which::Slot(slot) = *which {
@@ -150,9 +151,9 @@ struct Message {
     uid: u32,
     content: Content,
     flags: Flags,
-    /// The command that gave it `\Deleted`.
+    /// The command that set `\Deleted`.
     marked_by: Option<Span>,
-    /// The end of the last command that took `\Deleted` away from it; 0 if none did.
+    /// The end of the last command that cleared `\Deleted`; 0 if none did.
     unmarked_at: Line,
 }
 
@@ -172,7 +173,7 @@ struct Mailbox {
     former_names: BTreeSet<String>,
     /// Unknown until a response shows it.
     validity: Option<u32>,
-    /// The highest UIDVALIDITY that was known when it was made (DESIGN M5).
+    /// The highest UIDVALIDITY known when the mailbox was created (DESIGN M5).
     validity_above: u32,
     last_uid: u32,
     messages: Vec<Message>,
@@ -236,11 +237,11 @@ impl Mailbox {
     }
 }
 
-/// See the module. Clones share the mailboxes that they do not change.
+/// The model's state of one account. Clones share unchanged mailboxes.
 #[derive(Clone, Hash)]
 pub(super) struct Account {
     mailboxes: BTreeMap<Rc<str>, Rc<Mailbox>>,
-    /// Every UIDVALIDITY that was shown, also of deleted mailboxes.
+    /// Every UIDVALIDITY seen, including those of deleted mailboxes.
     validities: Rc<BTreeSet<u32>>,
 }
 
@@ -248,7 +249,7 @@ fn is_below(name: &str, parent: &str) -> bool {
     name.strip_prefix(parent).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Every choice of some of `all`.
+/// Returns all subsets of `all`.
 fn subsets<T: Copy>(all: &[T]) -> Vec<Vec<T>> {
     all.iter().fold(vec![Vec::new()], |without, item| {
         let with = without.iter().map(|some| [some.as_slice(), &[*item]].concat());
@@ -296,7 +297,7 @@ impl Account {
         self.get(validity).is_some_and(is_expunged) || self.is_deleted(validity)
     }
 
-    /// Whether a read is true as the account stands.
+    /// Whether a read claim is true in the current state.
     pub(super) fn shows(&self, claim: &Claim) -> bool {
         match claim {
             Claim::Name(name, kinds, or_deleted) => {
@@ -337,7 +338,7 @@ impl Account {
         }
     }
 
-    /// The states that a claim may lead to, which is made by the command at `by`. None if the claim is not possible now.
+    /// Returns the states that may follow a claim by the command at `by`. Empty if the claim is not possible now.
     pub(super) fn after(&self, claim: &Claim, by: Span) -> Vec<Self> {
         let one = |state: Option<Self>| Vec::from_iter(state);
         match claim {
@@ -382,7 +383,7 @@ impl Account {
         }
     }
 
-    /// A response shows the UIDVALIDITY of a mailbox for the first time. No other mailbox has ever had it.
+    /// Records the first sighting of a mailbox's UIDVALIDITY. No other mailbox may ever have had that value.
     fn learn(&self, name: &str, validity: u32) -> Option<Self> {
         let mailbox = self.mailboxes.get(name)?;
         let is_new = validity > mailbox.validity_above && !self.validities.contains(&validity);
@@ -411,7 +412,7 @@ impl Account {
         targets.map(add).collect()
     }
 
-    /// Messages that are gone are passed over (RFC 2180, section 4.2).
+    /// Expunged messages are skipped (RFC 2180, section 4.2).
     fn store(&self, validity: u32, uids: &[(u32, Before)], change: Change, by: Span) -> Option<Self> {
         let mut next = self.clone();
         for message in &mut next.get_mut(validity)?.messages {
@@ -425,8 +426,9 @@ impl Account {
         Some(next)
     }
 
-    /// Only messages with `\Deleted` go. They may stay if the command that marked them had not ended when this one began.
-    /// The messages of one such command go or stay together, except one that lost an earlier mark meanwhile: it may go for that mark.
+    /// Removes only messages with `\Deleted`. They may stay if the command that marked them had not ended when this one began.
+    /// The messages of one such command are removed or stay together. The exception is a message that lost an earlier mark
+    /// meanwhile: it may be removed because of that mark.
     fn expunge(&self, validity: u32, among: Option<&[u32]>, by: Span) -> Vec<Self> {
         let Some(mailbox) = self.get(validity) else {
             return Vec::new();
@@ -455,7 +457,7 @@ impl Account {
         }
     }
 
-    /// Makes what is missing of a name and the levels above it (RFC 3501, section 6.3.3).
+    /// Creates a name and any missing parents (RFC 3501, section 6.3.3).
     fn make(&mut self, name: &str) {
         let new = Rc::new(self.new_mailbox());
         for end in name.match_indices('/').map(|(at, _)| at).chain([name.len()]) {
@@ -463,7 +465,7 @@ impl Account {
         }
     }
 
-    /// A `\Noselect` name goes with the last name below it.
+    /// Removes `\Noselect` names that no longer have children.
     fn prune(&mut self) {
         let names: Vec<_> = self.mailboxes.keys().rev().cloned().collect();
         for name in names {
@@ -491,7 +493,7 @@ impl Account {
         Some(next)
     }
 
-    /// RFC 3501, section 6.3.5: names below come along; INBOX gives its messages and stays.
+    /// RFC 3501, section 6.3.5: children are renamed too. Renaming INBOX moves its messages, and INBOX remains.
     fn rename(&self, from: &str, to: &str, by: Span) -> Option<Self> {
         let is_possible = self.kind(from) != Kind::Nothing && self.kind(to) == Kind::Nothing;
         let mut next = is_possible.then(|| self.clone())?;

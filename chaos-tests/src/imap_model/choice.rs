@@ -1,4 +1,4 @@
-//! Which command a client sends next. Clients share few mailboxes and few messages, so that their commands collide.
+//! Chooses a client's next command. Clients share few mailboxes and few messages, so that their commands collide.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -10,36 +10,36 @@ use super::command::{Cache, Change, Command, Content, Dialect, Flags, Items, Key
 use super::connection::Connection;
 use super::view::View;
 
-/// The mailboxes that clients make, rename and delete.
+/// The mailboxes that clients create, rename and delete.
 const NAMES: [&str; 4] = ["m1", "m2", "m1/x", "m2/x"];
-/// From so many messages on a client moves messages instead of copying them.
+/// From this message count on, a client moves messages instead of copying them.
 const CROWDED: u32 = 10;
 
-/// What clients do in half of their turns. Races need many commands of one kind.
+/// The kind of command that clients prefer in half of their turns. Races need many commands of one kind.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Habit {
     None,
     Store,
     /// COPY and MOVE.
     Copy,
-    /// Clients of QRESYNC leave and come back, while messages move.
+    /// QRESYNC clients leave and return while messages move.
     Leave,
 }
 
-/// What all clients of a run have in common.
+/// Workload settings shared by all clients of a run.
 pub(super) struct Taste {
     /// The mailbox that they use most.
     pub(super) favourite: &'static str,
     /// One command in so many is CREATE, DELETE or RENAME.
     pub(super) names_one_in: u32,
-    /// They use so many of [`Flags::NAMES`].
+    /// How many of [`Flags::NAMES`] the clients use.
     pub(super) flag_kinds: usize,
     pub(super) habit: Habit,
-    /// The messages so far.
+    /// The number of message contents generated so far.
     pub(super) contents: Cell<u32>,
 }
 
-/// The dice of one client.
+/// The random choices of one client.
 pub(super) struct Choice<'a> {
     pub(super) rng: StdRng,
     pub(super) taste: &'a Taste,
@@ -104,7 +104,7 @@ impl Choice<'_> {
         }
     }
 
-    /// Up to three messages of a view that is not empty.
+    /// Picks up to three messages of a non-empty view.
     fn few(&mut self, view: &View) -> Set {
         let by_uid = self.one_in(2);
         let number = |at: u32| match by_uid {

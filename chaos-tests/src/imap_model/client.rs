@@ -1,6 +1,8 @@
-//! The clients of one run, against any servers. Each has one command in flight, and all run at the same time on one account.
+//! The clients of one run, independent of the servers behind them. All run concurrently on one account, each with one command in
+//! flight.
 //!
-//! A run has three parts. One client prepares the account. All clients play, while faults strike. Then one client reads everything.
+//! A run has three phases. One client prepares the account. All clients send commands while faults are injected. Then one client
+//! reads everything.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -23,13 +25,13 @@ use super::{Lie, Report, Rule, Violation};
 /// Nodes of a cluster.
 pub(super) const NODES: usize = 3;
 const CLIENTS: usize = 4;
-/// The commands that each client chooses. It sends more, to log in and to learn UIDs.
+/// The number of commands that each client chooses. It sends additional ones to log in and to learn UIDs.
 const TURNS: usize = 16;
 /// The turns of all clients of a run.
 pub(super) const TURNS_OF_RUN: usize = CLIENTS * TURNS;
-/// Longer than all time limits that one command can meet in a server.
+/// Longer than all server timeouts that can apply to one command.
 const ANSWER_WITHIN: Duration = Duration::from_secs(120);
-/// For so long a client tries to log in, or to read the account in the end.
+/// How long a client retries to log in, or to read the account at the end.
 const SERVED_WITHIN: Duration = Duration::from_secs(120);
 const RETRY_AFTER: Duration = Duration::from_millis(50);
 /// A client cuts its connection during one command in so many.
@@ -42,13 +44,13 @@ pub(super) trait Servers {
     /// `None` if the node is down. Nodes count from 0.
     async fn connect(&self, node: usize) -> Option<Self::Stream>;
     async fn sleep(&self, time: Duration);
-    /// The time since some beginning.
+    /// Returns the time since an arbitrary start.
     fn now(&self) -> Duration;
-    /// A client has had its turn.
+    /// Called after each turn of a client.
     fn count_turn(&self) {}
 }
 
-/// See the module.
+/// One run: its clients and their shared history.
 pub(super) struct Run<'a, S> {
     servers: &'a S,
     seed: u64,
@@ -59,7 +61,7 @@ pub(super) struct Run<'a, S> {
 }
 
 impl<'a, S: Servers> Run<'a, S> {
-    /// `user` has a new account, and the password `demo`. In a calm run no fault reaches the servers.
+    /// `user` is a new account with the password `demo`. In a calm run, no faults are injected into the servers.
     pub(super) fn new(servers: &'a S, seed: u64, user: String, is_calm: bool, lie: Option<Lie>) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
         Self {
@@ -107,7 +109,7 @@ impl<'a, S: Servers> Run<'a, S> {
         join_all((0..CLIENTS).map(|number| self.client(number).play())).await;
     }
 
-    /// Reads all mailboxes, so that every change meets a witness. The faults have to be over.
+    /// Reads all mailboxes, so that every change is observed. All faults must have ended.
     pub(super) async fn audit(&self) {
         let (mut client, end) = (self.client(CLIENTS + 1), self.servers.now() + SERVED_WITHIN);
         while client.log_in().await && client.read_all().await.is_none() && self.is_in_time(end) {
@@ -116,7 +118,7 @@ impl<'a, S: Servers> Run<'a, S> {
         }
     }
 
-    /// Counts a fault, and notes it in the transcript.
+    /// Counts a fault, and records it in the transcript.
     pub(super) fn note_fault(&self, kind: &'static str, details: &str) {
         let history = &mut *self.history.borrow_mut();
         history.report.count(kind);
@@ -169,7 +171,7 @@ impl<S: Servers> Client<'_, S> {
             }
             self.run.servers.count_turn();
         }
-        // The last look shows whether the client's copy has stayed true.
+        // The final command checks that the client's copy is still correct.
         self.ask(Command::Noop).await;
         self.hang_up("leaves");
     }
@@ -184,14 +186,14 @@ impl<S: Servers> Client<'_, S> {
         }
         self.ask(command).await;
         self.follow_up().await;
-        // A client of QRESYNC comes and goes, as a phone does.
+        // A QRESYNC client leaves and returns, as a phone does.
         let leaves_one_in = if self.run.taste.habit == Habit::Leave { 2 } else { 12 };
         if self.dialect.qresync && self.choice.one_in(leaves_one_in) {
             self.hang_up("leaves");
         }
     }
 
-    /// As mail programs do, the client asks for the UIDs of new messages before it does anything else.
+    /// Fetches the UIDs of new messages before anything else, as mail clients do.
     async fn follow_up(&mut self) {
         while let Some(Link { model, .. }) = &self.link
             && let Some(view) = &model.view
@@ -308,7 +310,7 @@ impl<S: Servers> Client<'_, S> {
 
     async fn send(&mut self, text: &str) {
         if let Some(link) = &mut self.link {
-            // A connection that is broken shows at the next read, after what the server has said before.
+            // A broken connection surfaces at the next read, after the server's earlier responses.
             let _ = link.stream.write_all(text.as_bytes()).await;
         }
     }
@@ -324,7 +326,7 @@ impl<S: Servers> Client<'_, S> {
         }
     }
 
-    /// Passes responses to the model until it is enough, the time is over, or the connection ends.
+    /// Passes responses to the model until `is_enough` holds, the time expires, or the connection ends.
     async fn listen(&mut self, time: Duration, is_enough: fn(&Connection) -> bool) {
         let run = self.run;
         let mut over = pin!(run.servers.sleep(time));

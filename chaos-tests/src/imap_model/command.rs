@@ -67,7 +67,7 @@ impl Change {
     }
 }
 
-/// Stands for the octets of a message. Each APPEND has new ones.
+/// Identifies the contents of a message. Each APPEND uses new contents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Content(pub(super) u32);
 
@@ -91,7 +91,7 @@ impl Content {
 #[derive(Clone, Debug)]
 pub(super) struct Set {
     pub(super) by_uid: bool,
-    /// The ends of a range come in any order. `None` is `*`.
+    /// The ends of a range may be in either order. `None` is `*`.
     pub(super) ranges: Vec<(u32, Option<u32>)>,
 }
 
@@ -138,7 +138,7 @@ pub(super) enum Key {
     Subject(Content),
 }
 
-/// What a client of QRESYNC keeps of a mailbox between sessions.
+/// What a QRESYNC client caches about a mailbox between sessions.
 #[derive(Clone, Debug)]
 pub(super) struct Cache {
     pub(super) validity: u32,
@@ -180,7 +180,7 @@ pub(super) enum Command {
     },
     Expunge(Option<Set>),
     Status(String),
-    /// Lists the mailboxes that clients have made. Their names begin with `m`.
+    /// Lists the mailboxes that clients have created. Their names begin with `m`.
     List,
     Create(String),
     Delete(String),
@@ -227,7 +227,7 @@ impl Command {
         matches!(self, Self::Search { by_uid: true, .. }) || self.set().is_some_and(|set| set.by_uid)
     }
 
-    /// Whether sequence numbers have to stay as they are while it runs (RFC 3501, section 7.4.1; RFC 7162, section 3.2.10.2).
+    /// Whether sequence numbers must not change while the command runs (RFC 3501, section 7.4.1; RFC 7162, section 3.2.10.2).
     pub(super) fn keeps_numbers(&self, dialect: Dialect) -> bool {
         match self {
             Self::Search {
@@ -238,7 +238,7 @@ impl Command {
         }
     }
 
-    /// Without the tag and the end of the line.
+    /// Returns the command text without tag and line ending.
     pub(super) fn text(&self, dialect: Dialect) -> String {
         let uid = if self.is_by_uid() { "UID " } else { "" };
         let text = format!("{uid}{} {}", self.name(), self.arguments(dialect));

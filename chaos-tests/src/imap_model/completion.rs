@@ -1,6 +1,6 @@
-//! What a tagged response means: which responses had to come before it, and what it claims about the account.
+//! Checks a tagged response: which responses had to precede it, and what it claims about the account.
 //!
-//! Invariant: NO claims no change. So whatever a refused command leaves behind has no explanation.
+//! Invariant: NO claims no change. Any effect of a rejected command is therefore a violation.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,7 +13,7 @@ use super::response::{Code, Response, Status};
 use super::view::{Entry, Resync, View};
 use super::{Breach, Rule, require};
 
-/// Without faults, a client that idles hears of a change within this time.
+/// Without faults, a client in IDLE is notified of a change within this time.
 pub(super) const PUSHED_WITHIN: Duration = Duration::from_secs(2);
 
 impl Connection {
@@ -35,7 +35,7 @@ impl Connection {
             Status::Bad | Status::Bye => return needed(None, Rule::Answer, "OK or NO"),
         }
         let Some(view) = &mut self.view else { return Ok(()) };
-        // RFC 7162, section 3.2: HIGHESTMODSEQ goes before the MODSEQ of messages.
+        // RFC 7162, section 3.2: HIGHESTMODSEQ takes precedence over the MODSEQ of messages.
         let mut codes = pending
             .codes("HIGHESTMODSEQ")
             .chain((code.name == "HIGHESTMODSEQ").then_some(code));
@@ -51,7 +51,7 @@ impl Connection {
         view.end_resync()
     }
 
-    /// Each refusal has a reason, which was true while the command ran (RFC 5530).
+    /// Each rejection must give a reason that was true while the command ran (RFC 5530).
     fn refused(&self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
         let validity = self.view.as_ref().map(|view| view.validity);
         let is_read_only = self.view.as_ref().is_some_and(|view| view.is_read_only);
@@ -423,7 +423,7 @@ fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History)
     Ok(claim.map(|claim| history.claim(rule, pending.begin, None, claim)))
 }
 
-/// What follows from a STORE that has changed a message.
+/// Returns the precondition that held for a message that a STORE changed.
 fn before(entry: &Entry, unchanged_since: Option<u64>) -> Before {
     match entry.version.zip(unchanged_since) {
         Some(((modseq, _), since)) if modseq > since => Before::Gone,
@@ -453,7 +453,8 @@ fn copy(
     let is_copied = |uid: &u32| told.as_ref().is_some_and(|(_, copied, _)| copied.contains(uid));
     for uid in pending.uids().into_iter().filter(|uid| !is_copied(uid)) {
         view.claim_gone(Rule::Change, uid, history);
-        // A deviation of rfc-index.md (RFC 2180, section 4.4.1): only an expunge that overlaps the COPY may be passed over.
+        // A deviation listed in rfc-index.md (RFC 2180, section 4.4.1): COPY may skip a message only if its expunge overlaps the
+        // COPY.
         if !pending.command.is_by_uid() {
             let exists = Claim::Message(view.validity, Which::Uid(uid), Fact::Exists);
             history.claim(Rule::Change, begin, None, exists);

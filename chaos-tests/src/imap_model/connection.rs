@@ -1,4 +1,5 @@
-//! One connection: its state, its command, and whether an untagged response may come now. `completion` judges the tagged ones.
+//! Tracks one connection's state and pending command, and checks whether an untagged response is allowed now. `completion` checks
+//! tagged responses.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -52,7 +53,7 @@ impl Pending {
     }
 }
 
-/// See the module.
+/// The model of one connection.
 #[derive(Default)]
 pub(super) struct Connection {
     label: String,
@@ -62,7 +63,7 @@ pub(super) struct Connection {
     pub(super) capabilities: Vec<String>,
     pub(super) dialect: Dialect,
     pub(super) view: Option<View>,
-    /// The client has deleted a mailbox while one was selected. The RFCs leave open what is selected then.
+    /// The client deleted a mailbox while one was selected. The RFCs do not specify what is selected then.
     pub(super) may_have_left: bool,
     pub(super) pending: Option<Pending>,
     /// Whether the last command ended in OK.
@@ -70,7 +71,7 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// `label` stands before its lines in the transcript.
+    /// `label` prefixes the connection's lines in the transcript.
     pub(super) fn new(label: String) -> Self {
         Self {
             label,
@@ -87,7 +88,7 @@ impl Connection {
         history.note(time, format!("{} {text}", self.label));
     }
 
-    /// The client is about to send a command. Returns its line, without the last CRLF.
+    /// Records a command that the client is about to send. Returns its line, without the last CRLF.
     pub(super) fn begin(&mut self, time: Duration, command: Command, history: &mut History) -> String {
         self.commands += 1;
         let tag = format!("t{}", self.commands);
@@ -120,7 +121,7 @@ impl Connection {
         Some(pending)
     }
 
-    /// Judges a response.
+    /// Checks a response.
     pub(super) fn hear(&mut self, time: Duration, line: &str, history: &mut History) {
         self.note(time, &format!("S: {line}"), history);
         let outcome = self.judge(line, history);
@@ -256,12 +257,12 @@ impl Connection {
         Ok(())
     }
 
-    /// The client has cut the connection before its command was whole, so that has no effect.
+    /// Withdraws a command that has no effect because the client cut the connection before sending all of it.
     pub(super) fn withdraw(&mut self, history: &mut History) {
         self.take_pending(history);
     }
 
-    /// The connection is over. A command without an answer may still take effect.
+    /// Records the end of the connection. A command without an answer may still take effect.
     pub(super) fn end(&mut self, history: &mut History) {
         let Some(pending) = self.take_pending(history) else {
             return;

@@ -1,7 +1,7 @@
-//! What all connections of a run have in common: the transcript, the steps, and what holds across sessions.
+//! State shared by all connections of a run: the transcript, the steps, and the properties that span sessions.
 //!
-//! Invariant: a command is noted before it is sent, and a response after it has come. So whatever the server does for a command
-//! lies between the two lines.
+//! Invariant: a command is recorded before it is sent, and a response after it arrives. All the server's work for a command
+//! therefore happens between the two lines.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,10 +11,10 @@ use super::command::Flags;
 use super::order::{self, Step};
 use super::{Breach, Report, Rule, Violation};
 
-/// See the module.
+/// The recorded history of a run.
 #[derive(Default)]
 pub(super) struct History {
-    /// No fault reaches the servers. They have no excuse then for a refusal, or for telling something late.
+    /// No faults are injected into the servers. Failures and late notifications then have no excuse.
     pub(super) is_calm: bool,
     pub(super) report: Report,
     /// Commands that wait for their answer, IDLE not counted.
@@ -25,7 +25,7 @@ pub(super) struct History {
     pub(super) recent: BTreeMap<(u32, u32), Line>,
     /// By UIDVALIDITY, UID and MODSEQ: the flags that came with them.
     pub(super) versions: BTreeMap<(u32, u32, u64), Flags>,
-    /// By UIDVALIDITY: the highest MODSEQ that anybody has seen.
+    /// By UIDVALIDITY: the highest MODSEQ that any client has seen.
     pub(super) modseqs: BTreeMap<u32, u64>,
     lines: Vec<(Duration, String)>,
     steps: Vec<Step>,
@@ -67,12 +67,12 @@ impl History {
         self.steps.len() - 1
     }
 
-    /// Claims what stays true once it is true.
+    /// Claims something that stays true once it is true.
     pub(super) fn claim_by_now(&mut self, rule: Rule, claim: Claim) {
         self.claim(rule, self.now(), None, claim);
     }
 
-    /// A change may take effect at any time after `begin`, or never.
+    /// Allows a change to take effect at any time after `begin`, or never.
     pub(super) fn allow(&mut self, begin: Line, claim: Claim) {
         self.report.count("unanswered changes");
         self.steps.push(Step {
@@ -83,7 +83,7 @@ impl History {
         });
     }
 
-    /// Keeps the first breach.
+    /// Records the first breach.
     pub(super) fn judge(&mut self, outcome: Result<(), Breach>) {
         if let (None, Err(breach)) = (&self.breach, outcome) {
             self.breach = Some((self.now(), breach));

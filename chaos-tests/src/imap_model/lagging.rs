@@ -1,6 +1,6 @@
-//! A mail group without Raft, for many quick runs: one log, and on each node a replica that applies it with the real state machine,
-//! some time later. It does everything that the contract of [`GroupClient`] allows. Calls are late, replicas lag, and any replica
-//! may be the one that answers a proposal. With faults, calls fail and answers are lost.
+//! A mail group without Raft, for many fast runs. It has one log, and each node has a replica that applies the log with the real
+//! state machine after a delay. It exercises everything that the contract of [`GroupClient`] allows: calls are delayed, replicas
+//! lag, and any replica may answer a proposal. With faults, calls fail and answers are lost.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -27,7 +27,7 @@ use crate::sim::world::lock;
 const FAILS_ONE_IN: u32 = 30;
 const REASON: &str = "the simulator injects a fault";
 
-/// See the module.
+/// A group whose replicas lag behind one shared log.
 pub(super) struct LaggingGroup {
     id: GroupId,
     log: Mutex<Vec<Command>>,
@@ -54,7 +54,7 @@ impl LaggingGroup {
         }
     }
 
-    /// The way of one node to the group.
+    /// Returns one node's client for the group.
     pub(super) fn client(self: &Arc<Self>, node: usize) -> Arc<dyn GroupClient> {
         let group = self.clone();
         Arc::new(Front { group, node })
@@ -68,7 +68,7 @@ impl LaggingGroup {
         self.has_faults.load(Ordering::Relaxed) && self.below(FAILS_ONE_IN) == 0
     }
 
-    /// Mostly a moment, and sometimes up to `long_ms`.
+    /// Sleeps, usually briefly and sometimes for up to `long_ms`.
     async fn delay(&self, long_ms: u32) {
         let bound_ms = if self.below(12) == 0 { long_ms } else { 2 };
         simulation::sleep(Duration::from_micros(self.below(bound_ms * 1_000).into())).await;
@@ -78,7 +78,7 @@ impl LaggingGroup {
         self.replicas[node].applied_here(self.id).unwrap_or_default()
     }
 
-    /// Has a replica apply the log up to `through`. Returns what the last entry answered, if the replica lacked it.
+    /// Applies the log to a replica up to `through`. Returns the last entry's result if the replica had not applied it yet.
     fn catch_up(&self, node: usize, through: Token) -> Option<Applied> {
         let log = lock(&self.log);
         let missing = (1..=through.0)
@@ -164,7 +164,7 @@ impl Front {
 impl GroupClient for Front {
     fn propose(&self, _: GroupId, command: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
         let (group, (answer, answered)) = (self.group.clone(), oneshot::channel());
-        // The proposal goes on when its node crashes.
+        // The proposal continues even if its node crashes.
         simulation::spawn(async move { drop(answer.send(group.propose(command).await)) });
         Box::pin(async move { answered.await.expect("the group outlives its nodes") })
     }

@@ -1,5 +1,5 @@
-//! Rules that are broken on purpose, so that the model proves itself. The product has no switch for that: the groups below the
-//! sessions misbehave, or responses are falsified on their way.
+//! Deliberate rule violations that test the model itself. The product has no switch for them. Instead, the groups below the
+//! sessions misbehave, or responses are falsified in transit.
 
 use super::Rule;
 use super::command::Command;
@@ -7,13 +7,13 @@ use super::command::Command;
 /// One way to break a rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lie {
-    /// A node takes its own replica for the latest state.
+    /// A node treats its local replica as the latest state.
     StaleReads,
     /// The group applies a change twice.
     Twice,
-    /// The group refuses a change and applies it.
+    /// The group rejects a change but applies it.
     RefusedButDone,
-    /// Sessions hear of no change unless they ask.
+    /// Sessions learn of changes only when they ask.
     NoNews,
     /// An EXPUNGE comes during a FETCH.
     ExpungeInFetch,
@@ -25,7 +25,7 @@ pub enum Lie {
     OtherBody,
     /// FETCH shows a flag that no client has set.
     OtherFlags,
-    /// Every message is `\Recent` for everybody.
+    /// Every message is `\Recent` in every session.
     AllRecent,
     /// APPENDUID has a wrong UID.
     WrongAppendUid,
@@ -39,14 +39,14 @@ pub enum Lie {
     ShortList,
     /// A MODSEQ never changes.
     FixedModSeq,
-    /// A conditional STORE does not say that it has left messages out.
+    /// A conditional STORE does not report the messages that it skipped.
     NoModified,
-    /// A client with a cache is not told what has vanished.
+    /// A client with a cache is not notified of vanished messages.
     NoVanished,
 }
 
 impl Lie {
-    /// Each lie, with the rule that the model has to name for it.
+    /// Each lie, with the rule that the model must report for it.
     pub const ALL: &[(Self, Rule)] = &[
         (Self::StaleReads, Rule::Fresh),
         (Self::Twice, Rule::Change),
@@ -68,7 +68,7 @@ impl Lie {
         (Self::NoVanished, Rule::Resync),
     ];
 
-    /// The responses that a client gets in the place of `line`, during `command`.
+    /// Returns the responses that a client gets instead of `line` during `command`.
     pub(super) fn falsify(self, line: String, command: Option<&Command>) -> Vec<String> {
         let is_fetch = line.contains(" FETCH (");
         let is_ok = line.starts_with('t') && line.contains(" OK ");
@@ -79,7 +79,7 @@ impl Lie {
                 return Vec::new();
             }
             Self::NoVanished if line.starts_with("* VANISHED (") => return Vec::new(),
-            // After CLOSE no sequence number can give the lie away.
+            // After CLOSE, no sequence number can expose the lie.
             Self::WrongExpunge if is_ok && matches!(command, Some(Command::Close)) => {
                 return vec!["* 1 EXPUNGE".to_owned(), line];
             }

@@ -1,17 +1,18 @@
-//! A model of IMAP (RFC 3501, 9051, 4315, 6851 and 7162) that judges every response, while clients at different nodes overlap.
+//! A model of IMAP (RFC 3501, 9051, 4315, 6851 and 7162) that checks every response while clients run concurrently at different
+//! nodes.
 //!
 //! | part | its job |
 //! |---|---|
-//! | `client`, `choice` | send random commands, cut connections, and come back at other nodes |
+//! | `client`, `choice` | send random commands, cut connections, and reconnect at other nodes |
 //! | `command`, `response` | write commands and read responses |
-//! | `connection`, `view`, `completion` | judge what one connection hears, and derive claims about the account from it |
+//! | `connection`, `view`, `completion` | check the responses on one connection, and derive claims about the account from them |
 //! | `account`, `order` | look for one order of all claims that fits the times at which commands began and ended |
 //! | `simulated`, `lagging`, `real` | provide the servers |
-//! | `lie` | breaks rules on purpose, to show that the model notices |
+//! | `lie` | breaks rules on purpose, to show that the model detects it |
 //!
 //! The model takes some choices from `docs/reference/rfc-index.md` where the RFCs leave them open. It also expects UIDs without gaps.
 //!
-//! Must not know: code of the server. Only `simulated` and `lagging` name it, to run it.
+//! Must not know: the server's code. Only `simulated` and `lagging` refer to it, to run it.
 
 mod account;
 mod choice;
@@ -37,26 +38,26 @@ use std::ops::AddAssign;
 pub use lie::Lie;
 pub use simulated::{Groups, Simulator};
 
-/// What a server has to keep to.
+/// The rules that a server must follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
     /// Responses follow the grammar, and belong to what the client has enabled.
     Form,
-    /// A command gets the responses that it asks for. It is refused only for a reason.
+    /// A command gets the responses that it asks for. It is rejected only for a valid reason.
     Answer,
     /// No EXPUNGE comes during FETCH, STORE or SEARCH, nor without a command.
     ExpungeTime,
     /// EXISTS never shrinks, sequence numbers keep their UIDs, and UIDs ascend.
     Numbers,
-    /// A message is there only after its command began, and gone only after an expunge began.
+    /// A message appears only after its command began, and disappears only after an expunge began.
     Existence,
     /// A UID always means the same octets.
     Content,
-    /// Flags have a value that the order of the commands gives, and never go back to an older one.
+    /// Flags have the value that follows from the order of the commands, and never revert to an older one.
     Flags,
-    /// SELECT, NOOP, IDLE and EXPUNGE show all that any node has acknowledged before (DESIGN D6).
+    /// SELECT, NOOP, IDLE and EXPUNGE show everything that any node has acknowledged before (DESIGN D6).
     Fresh,
-    /// A change takes effect once and wholly. APPENDUID and COPYUID are true.
+    /// A change takes effect once and atomically. APPENDUID and COPYUID are correct.
     Change,
     /// Names and UIDVALIDITY follow CREATE, DELETE and RENAME.
     Names,
@@ -64,17 +65,17 @@ pub enum Rule {
     Recent,
     /// SEARCH finds the messages that match.
     Search,
-    /// STATUS has the numbers of the mailbox.
+    /// STATUS reports the correct values for the mailbox.
     Status,
     /// MODSEQ rises with each change, and never falls.
     ModSeq,
     /// UNCHANGEDSINCE changes only what has not changed since.
     Conditional,
-    /// A client that keeps a copy is told of every difference.
+    /// A client with a cached copy is notified of every difference.
     Resync,
 }
 
-/// A rule that did not hold.
+/// A violated rule.
 #[derive(Clone, Debug)]
 struct Breach {
     rule: Rule,
@@ -103,11 +104,11 @@ pub struct Violation {
     pub rule: Rule,
     /// What was wrong.
     pub what: String,
-    /// All lines of all connections up to there. `>` marks those that are concerned.
+    /// The lines of all connections up to the failure. `>` marks the relevant ones.
     pub transcript: String,
 }
 
-/// What runs did, to be sure that they did something.
+/// Statistics of runs, which show that they did real work.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
     /// How often each command was acknowledged, and how often other things happened.

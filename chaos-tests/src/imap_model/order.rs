@@ -1,8 +1,8 @@
-//! Looks for one order of all steps in which every claim is true (linearizability).
+//! Searches for an order of all steps in which every claim is true (linearizability).
 //!
 //! - A step comes after all steps that ended before it began, and after those that it names.
-//! - A step without an end may be left out: its command took effect wholly or not at all, at any later time.
-//! - A read that is true is taken at once, since it changes nothing. So the search branches only at changes.
+//! - A step without an end may be omitted: its command took effect completely or not at all, at any later time.
+//! - A read that is true is taken at once, since it changes nothing. The search therefore branches only at changes.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, HashSet};
@@ -13,7 +13,7 @@ use super::account::{Account, Claim, Line, NEVER, Span};
 
 /// The search gives up after so many states.
 const STATES_MAX: usize = 200_000;
-/// The search goes back by so many steps before it assumes that one more unanswered command took effect.
+/// The search backtracks this many steps before it assumes that one more unanswered command took effect.
 const DOUBT: usize = 60;
 
 /// A claim that is true at some instant of its span.
@@ -22,11 +22,11 @@ pub(super) struct Step {
     pub(super) span: Span,
     /// An earlier step that it has to follow.
     pub(super) after: Option<usize>,
-    /// What is broken if it is never true.
+    /// The rule that is violated if the claim is never true.
     pub(super) rule: Rule,
 }
 
-/// How far the best order came.
+/// The furthest point that any order reached.
 pub(super) struct Stuck {
     /// The first step that no order explains.
     pub(super) step: usize,
@@ -36,7 +36,7 @@ pub(super) struct Stuck {
     pub(super) is_certain: bool,
 }
 
-/// The beginning of an order.
+/// A prefix of an order.
 struct State {
     account: Account,
     is_taken: Vec<bool>,
@@ -83,7 +83,7 @@ impl State {
     }
 }
 
-/// The steps that have an end are sorted by it.
+/// Searches for a valid order. The steps that have an end must be sorted by it.
 pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
     let mut states: Vec<State> = Vec::new();
     let mut seen = HashSet::new();

@@ -1,5 +1,5 @@
-//! Runs against real processes. Several runs go on at once, each with an account of its own. In the middle of them a node is killed,
-//! or two. A seed fixes what the clients choose, but not the timing.
+//! Runs the model against real processes. Several runs proceed concurrently, each with its own account. One or two nodes are
+//! killed in the middle of them. A seed determines the clients' choices, but not the timing.
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -20,7 +20,7 @@ use crate::process::{Cluster, Shape};
 const RUNS_AT_ONCE: usize = 5;
 const RUNS_PER_CLUSTER: usize = 100;
 
-/// Runs these seeds, and reports each outcome as soon as it is known. After a failure the cluster's directory stays.
+/// Runs these seeds, and reports each outcome as soon as it is known. After a failure the cluster's directory is preserved.
 ///
 /// # Panics
 /// When a cluster or a node does not start.
@@ -72,7 +72,7 @@ fn run_at_once(runtime: &Runtime, cluster: &mut Cluster, runs: &[(u64, u32)]) ->
                 thread::sleep(Duration::from_millis(1));
             }
             cluster.kill_all(&victims);
-            // Nobody listens after a panic.
+            // The receiver is gone after a panic.
             let _ = killed.send(format!("of nodes {victims:?}"));
             thread::sleep(down);
             victims.iter().for_each(|node| cluster.start_node(*node));
@@ -90,7 +90,7 @@ fn run_at_once(runtime: &Runtime, cluster: &mut Cluster, runs: &[(u64, u32)]) ->
     runs.into_iter().map(Run::verdict).collect()
 }
 
-/// Lets the killer go on if the clients panic.
+/// Unblocks the thread that kills nodes if the clients panic.
 struct Over<'a>(&'a AtomicBool);
 
 impl Drop for Over<'_> {
@@ -102,7 +102,7 @@ impl Drop for Over<'_> {
 struct Processes {
     ports: Vec<u16>,
     started: Instant,
-    /// Of all clients of all runs.
+    /// Total turns of all clients in all runs.
     turns: AtomicUsize,
     is_over: AtomicBool,
 }

@@ -1,4 +1,4 @@
-//! Reads the responses that the commands of the model may get (RFC 9051, section 9). Anything else is no response.
+//! Parses the responses that the model's commands may get (RFC 9051, section 9). Anything else is rejected.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ pub(super) enum Status {
     Bye,
 }
 
-/// A response code, in capitals. Without a code the name is empty.
+/// A response code in upper case. The name is empty if there is no code.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Code {
     pub(super) name: String,
@@ -64,11 +64,11 @@ pub(super) enum Response {
     Fetch(u32, Fetched),
     Found(Vec<u32>, Option<Extended>),
     Status(String, BTreeMap<String, u64>),
-    /// A name and its attributes, these in capitals.
+    /// A name and its attributes. The attributes are in upper case.
     List(String, Vec<String>),
 }
 
-/// The length of the first response in `input` with its literals and its CRLF, if all of it has come.
+/// Returns the length of the first response in `input`, including literals and CRLF, if it is complete.
 pub(super) fn length(input: &[u8]) -> Option<usize> {
     let mut at = 0;
     loop {
@@ -125,7 +125,7 @@ use Item::{List, Word};
 struct Reader<'a>(&'a str);
 
 impl<'a> Reader<'a> {
-    /// Items with single blanks between them, up to `end` or the end of the line.
+    /// Parses items separated by single spaces, up to `end` or the end of the line.
     fn items(&mut self, end: Option<char>) -> Option<Vec<Item<'a>>> {
         let mut items = Vec::new();
         while self.0.chars().next() != end {

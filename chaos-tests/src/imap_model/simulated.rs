@@ -1,9 +1,9 @@
-//! Runs in virtual time: the real IMAP sessions and the real mail store of three nodes, over streams in memory. The directory is one
-//! replica in memory that no fault reaches. A seed fixes clients, faults and delays, but not the random choices of tokio. So a run
-//! nearly always repeats itself, and no test may count on that.
+//! Runs the model in virtual time: the real IMAP sessions and mail stores of three nodes, over in-memory streams. The directory
+//! is one in-memory replica without faults. A seed determines clients, faults and delays, but not tokio's random choices. A run
+//! is therefore almost always reproducible, but no test may rely on that.
 //!
-//! Sessions run on the executor of the simulator. They take their timers from a tokio runtime whose clock stands still; the run
-//! moves that clock along in steps.
+//! Sessions run on the simulator's executor. Their timers come from a tokio runtime with a paused clock, which the run advances
+//! in steps.
 
 use std::cell::RefCell;
 use std::net::{IpAddr, Ipv4Addr};
@@ -43,12 +43,12 @@ const USER: &str = "user1@demo.test";
 const CHEAP_HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQ$UTKVI/0/fQgApNLlBjLGMwfYuhodW/DsYIABsDmWOls";
 const CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const STREAM_BYTES: usize = 64 << 10;
-/// The step in which the clock of the sessions moves.
+/// The step by which the sessions' clock advances.
 const TICK: Duration = Duration::from_millis(20);
-/// Faults of a run that strike a whole node.
+/// The number of whole-node faults in a run.
 const STRIKES: usize = 2;
 
-/// What is below the mail stores.
+/// The group implementation below the mail stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Groups {
     /// One log and replicas that lag, without Raft. Every second seed has faults: failed calls, lost answers, crashes.
@@ -152,7 +152,7 @@ impl Simulator {
     }
 }
 
-/// Moves the clock of the sessions along, and runs the tasks that they have spawned.
+/// Advances the sessions' clock, and runs the tasks that they have spawned.
 async fn tick(runtime: Arc<Runtime>) {
     loop {
         simulation::sleep(TICK).await;
@@ -165,7 +165,7 @@ enum Below {
     Replicated(Arc<World>),
 }
 
-/// A node that runs.
+/// A running node.
 struct Node {
     imap_context: Arc<ImapContext>,
     sessions: Vec<AbortHandle>,
@@ -212,7 +212,7 @@ impl Cluster<'_> {
         };
         let shared = self.simulator;
         let auth = Authenticator::new(shared.directory.clone()).expect("the system has random bytes");
-        // The first log-in hashes on another thread, which no seed controls. Later ones find the password in memory.
+        // The first login hashes on another thread, which no seed controls. Later logins hit the password cache.
         let password = Secret::new("demo".to_owned());
         let first = self.runtime.block_on(auth.log_in(USER, &password, CLIENT));
         first.expect("the password is right");
@@ -247,7 +247,7 @@ impl Cluster<'_> {
         }
     }
 
-    /// Strikes while the clients play, and mends everything after each strike.
+    /// Injects faults while the clients run, and heals everything after each fault.
     async fn rage(&self, run: &Run<'_, Self>, seed: u64) {
         let mut rng = StdRng::seed_from_u64(!seed);
         self.set_failing_calls(true);

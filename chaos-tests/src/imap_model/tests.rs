@@ -1,4 +1,4 @@
-//! Short histories, written out, for the orders that the search has to allow and to refuse.
+//! Short explicit histories with orders that the search must accept or reject.
 
 use std::time::Duration;
 
@@ -62,7 +62,7 @@ impl Script {
         self.clients[client].begin(Duration::ZERO, command, &mut self.history);
     }
 
-    /// `|` stands between responses. The tag is left out.
+    /// `|` separates responses. The tag is omitted.
     fn hear(&mut self, client: usize, lines: &str) {
         let client = &mut self.clients[client];
         for line in lines.split('|') {
@@ -77,7 +77,7 @@ impl Script {
         self.hear(client, lines);
     }
 
-    /// The third client is told these flags at a NOOP.
+    /// The third client receives these flags in response to a NOOP.
     fn look(&mut self, first: &str, second: &str) {
         let lines = format!("* 1 FETCH (FLAGS ({first}))|* 2 FETCH (FLAGS ({second}))|OK .");
         self.ask(2, Command::Noop, &lines);

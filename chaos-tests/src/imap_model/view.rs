@@ -1,7 +1,7 @@
 //! A selected mailbox as its client knows it from the responses alone (RFC 3501, sections 2.3.1 and 7.3 to 7.4).
 //!
-//! A session may show an old state (DESIGN D6). But it shows nothing older than at its last fresh look, and the flags of a message
-//! never go back.
+//! A session may show a stale state (DESIGN D6). But it shows nothing older than at its last fresh read, and a message's flags
+//! never revert.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ pub(super) struct Entry {
     pub(super) slot: usize,
     pub(super) uid: Option<u32>,
     pub(super) flags: Option<Flags>,
-    /// The server has not said `flags`: the client has them from its silent STORE, or from its cache.
+    /// The server has not reported `flags`: the client assumes them from its silent STORE or its cache.
     pub(super) is_assumed: bool,
     /// The last MODSEQ, and the flags that came with it.
     pub(super) version: Option<(u64, Flags)>,
@@ -26,15 +26,15 @@ pub(super) struct Entry {
     seen_by: Option<usize>,
 }
 
-/// A cache that SELECT has brought up to date, until the client knows the UIDs of the view.
+/// A cache that SELECT has updated. It is tracked until the client knows the UIDs of the view.
 pub(super) struct Resync {
-    /// The messages that have to be in the view, and were not met there yet.
+    /// The messages that must be in the view and have not been seen there yet.
     pub(super) expected: BTreeMap<u32, Option<Flags>>,
     /// The slots below this one were there when the mailbox was opened.
     pub(super) slots_end: usize,
 }
 
-/// See the module.
+/// A client's view of the selected mailbox.
 #[derive(Default)]
 pub(super) struct View {
     pub(super) name: String,
@@ -51,7 +51,7 @@ pub(super) struct View {
     pub(super) left: Vec<u32>,
     /// The HIGHESTMODSEQ of its SELECT.
     pub(super) first_modseq: u64,
-    /// The client has been told every change up to here (RFC 7162, section 3.2).
+    /// The client has been notified of every change up to this MODSEQ (RFC 7162, section 3.2).
     pub(super) modseq: u64,
     pub(super) resync: Option<Resync>,
 }
@@ -80,7 +80,7 @@ impl View {
         named.map(|(_, entry)| *entry).collect()
     }
 
-    /// What a client of QRESYNC may keep after the answer to a command.
+    /// Returns what a QRESYNC client may cache after a command completes.
     pub(super) fn cache(&self) -> Option<Cache> {
         let messages = self.entries.iter().map(|entry| Some((entry.uid?, entry.flags)));
         Some(Cache {
@@ -141,8 +141,9 @@ impl View {
         Ok(())
     }
 
-    /// VANISHED may name a message that the client knows only from EXISTS. Which of the nameless ones in that place goes does not
-    /// matter for the numbers. If the first one goes, the others get no UID that came later than they did.
+    /// VANISHED may name a message that the client knows only from EXISTS. For the sequence numbers, it does not matter which of
+    /// the UID-less entries at that position is removed. Removing the first ensures that no other entry is assigned the UID of a
+    /// later message.
     pub(super) fn vanish(&mut self, uid: u32, history: &mut History) -> Result<(), Breach> {
         let below = self
             .entries
@@ -169,7 +170,7 @@ impl View {
         self.claim_gone(Rule::Existence, uid, history);
     }
 
-    /// The client takes a message out of its cache.
+    /// Removes a message from the client's cache.
     pub(super) fn forget(&mut self, uid: u32) {
         if let Some(resync) = &mut self.resync {
             resync.expected.remove(&uid);
@@ -193,7 +194,7 @@ impl View {
         (entry.flags, entry.is_assumed, entry.is_recent) = (Some(flags), false, fetched.is_recent);
         let Entry { slot, uid, .. } = *entry;
         if let Some(uid) = uid {
-            // EXAMINE shows `\Recent` without taking it (RFC 3501, section 6.3.2).
+            // EXAMINE shows `\Recent` without clearing it (RFC 3501, section 6.3.2).
             if fetched.is_recent && !self.is_read_only {
                 let first = *history.recent.entry((self.validity, uid)).or_insert(self.opened);
                 require!(
@@ -224,7 +225,7 @@ impl View {
         let Some(resync) = &mut self.resync else { return Ok(()) };
         match resync.expected.remove(&uid) {
             Some(cached) => (entry.flags, entry.is_assumed) = (cached, true),
-            // SELECT has not told of this new message. Only an expunge at that moment excuses it.
+            // SELECT did not report this new message. Only a concurrent expunge can explain that.
             None if !has_flags && entry.slot < resync.slots_end => self.claim_gone(Rule::Resync, uid, history),
             None => {}
         }
@@ -275,7 +276,7 @@ impl View {
         Ok(())
     }
 
-    /// Judges the result of SEARCH.
+    /// Checks the result of SEARCH.
     pub(super) fn found(
         &mut self,
         key: &Key,

@@ -1,28 +1,28 @@
-//! The commands of a guide, as its reader copies them: the fenced blocks of a page in Markdown, each with where it runs.
+//! Extracts the commands of a guide: the fenced blocks of a Markdown page, each with the hosts that it runs on.
 //!
-//! A block starts with "```sh on n1 n2" and may end that line with ", not in the test: REASON". Blocks of other languages
-//! are not commands.
+//! A block starts with "```sh on n1 n2" and may end that line with ", not in the test: REASON". Blocks in other languages are not
+//! commands.
 //!
-//! Invariant: no block of `sh` is passed over. One that does not say where it runs, or is left out with a command that
-//! was not named to the reader of the page, is a failure.
+//! Invariant: no `sh` block is skipped silently. It is a failure if a block does not say where it runs, or if an excluded block
+//! has a command that the caller has not allowed.
 
-/// Commands that run on some places, one after the other.
+/// Commands that run on one or more hosts, one host after the other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Block {
-    /// Line of the page, from 1, on which it starts.
+    /// The line of the page on which the block starts, counted from 1.
     pub line: usize,
     /// Names of machines, or `outside`.
     pub places: Vec<String>,
-    /// Why it is not run.
+    /// The reason why the block is not run, if it is excluded.
     pub left_out: Option<String>,
     /// The commands.
     pub text: String,
 }
 
-/// The blocks of a page, in its order.
+/// Parses the blocks of a page, in order.
 ///
 /// # Errors
-/// What is wrong with the page, with the line.
+/// A description of the page's error, with its line number.
 pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
     let mut blocks = Vec::new();
     let mut lines = page.lines().enumerate();
@@ -53,7 +53,7 @@ pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
 }
 
 impl Block {
-    /// Its commands that are none of `allowed`, by their first word; for blocks that are left out.
+    /// Returns the block's commands whose first word is not in `allowed`. Used for excluded blocks.
     #[must_use]
     pub fn beyond(&self, allowed: &[&str]) -> Vec<String> {
         let words = self.text.lines().filter_map(|line| line.split_whitespace().next());

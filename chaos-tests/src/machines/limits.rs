@@ -1,12 +1,12 @@
-//! Every bound of tests on machines of namespaces, in one place.
+//! All limits of the tests on namespace-based machines.
 
 use std::time::Duration;
 
-/// How long the machines may take to be there.
+/// Timeout for the machines to start.
 pub const WORLD_WITHIN: Duration = Duration::from_secs(60);
-/// How long one block of commands may take, on a machine that is busy with other tests.
+/// Timeout for one block of commands, on a host that is busy with other tests.
 pub const BLOCK_WITHIN: Duration = Duration::from_secs(300);
-/// Bytes of a disk. Its file has holes, and takes what is written.
+/// Size of a disk. Its backing file is sparse.
 pub const DISK_BYTES: u64 = 2 << 30;
 /// Lines of a unit's journal that are shown when a test fails.
 pub const JOURNAL_LINES: usize = 30;

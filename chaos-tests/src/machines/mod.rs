@@ -1,14 +1,14 @@
-//! Machines that share nothing but a kernel and a network, for tests that do as a guide says: each with its own network,
-//! mounts and name, a file system on which what it writes is its own, and bare disks.
+//! Simulated machines for tests that follow a guide. They share only a kernel and a network. Each has its own network namespace,
+//! mounts and host name, a file system with private writes, and bare disks.
 //!
-//! What is played there, and by what, stands in `chaos-tests/machines`: `world.sh` and `machine.sh` set them up, and `bin`
-//! has what stands in for systemd, `ssh` and `scp`. Names are in `/etc/hosts`; disks are loop devices; the host's own
-//! programs are there, since its file system lies below.
+//! The scripts are in `chaos-tests/machines`: `world.sh` and `machine.sh` set the machines up, and `bin` has stand-ins for
+//! systemd, `ssh` and `scp`. Names are in `/etc/hosts`, and disks are loop devices. The host's programs are available, because
+//! its file system is the lower layer.
 //!
-//! Invariant: nothing outlives the value, nor the process that holds it, however that ends: the first process of the PID
-//! namespace ends with its input, all others with it, mounts and networks with them, and disks are let go by then.
+//! Invariant: nothing outlives the value or its process, however that ends. The first process of the PID namespace exits when its
+//! input closes. That ends all other processes, which releases the mounts, networks and disks.
 //!
-//! Must not know: what is run on them.
+//! Must not know: what is run on the machines.
 
 mod blocks;
 pub mod limits;
@@ -26,15 +26,15 @@ use tempfile::TempDir;
 pub use blocks::{Block, blocks};
 use limits::{BLOCK_WITHIN, DISK_BYTES, JOURNAL_LINES, WORLD_WITHIN};
 
-/// The place that is none of the machines: the rest of the world, `192.0.2.1`.
+/// The host that represents the rest of the world, `192.0.2.1`.
 pub const OUTSIDE: &str = "outside";
-/// A PATH that has programs of administrators.
+/// A PATH that includes administration programs.
 const SEARCHED: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// A machine to be.
+/// The specification of a machine.
 #[derive(Clone, Copy, Debug)]
 pub struct Shape {
-    /// Its name. It is reached as `NAME.example.org`, all together as `mail.example.org`.
+    /// The host name. The machine is reachable as `NAME.example.org`, and all machines as `mail.example.org`.
     pub name: &'static str,
     /// Its address, in `192.0.2.0/24`.
     pub address: &'static str,
@@ -61,32 +61,32 @@ pub const THREE: [Shape; 3] = [
     },
 ];
 
-/// See the module.
+/// A set of running machines.
 pub struct World {
     dir: TempDir,
     first: Child,
-    /// Its process id for the host.
+    /// The PID of the first process, as the host sees it.
     inside: String,
     shapes: Vec<Shape>,
-    /// Held open, so that each stays as long as this value does.
+    /// Held open, so that the disks last as long as this value.
     _disks: Vec<File>,
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Debug)]
 pub struct Ended {
-    /// Whether it ended with 0.
+    /// Whether it exited with 0.
     pub is_success: bool,
-    /// What it wrote.
+    /// Its standard output.
     pub output: String,
-    /// What it complained of.
+    /// Its standard error.
     pub errors: String,
 }
 
-/// Why there can be no machines here, if there is a reason.
+/// Checks whether this host can run machines.
 ///
 /// # Errors
-/// The reason.
+/// The reason why it cannot.
 pub fn may_have_machines() -> Result<(), String> {
     let try_all = "mount -t tmpfs tmpfs /mnt && ip link add type veth && \
                    nft 'add table inet t; add chain inet t c { type filter hook input priority 0; }' && losetup -f";
@@ -100,10 +100,10 @@ pub fn may_have_machines() -> Result<(), String> {
     }
 }
 
-/// Whether a test is to leave its machines out: there can be none here, and `HOLDFAST_WITHOUT_NAMESPACES` is set.
+/// Whether a test should skip its machines: this host cannot run them, and `HOLDFAST_WITHOUT_NAMESPACES` is set.
 ///
 /// # Panics
-/// When there can be none, and it is not set.
+/// When the host cannot run machines and the variable is not set.
 #[must_use]
 pub fn are_left_out() -> bool {
     const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
@@ -116,7 +116,8 @@ pub fn are_left_out() -> bool {
     true
 }
 
-/// Runs `steps`, which are functions of a script in `chaos-tests/machines`, outside of new machines. Returns what they wrote.
+/// Starts new machines and runs `steps` on the outside host. The steps are functions of a script in `chaos-tests/machines`.
+/// Returns their output.
 ///
 /// # Panics
 /// When one fails.
@@ -133,10 +134,10 @@ pub fn play(script: &str, shapes: &[Shape], steps: &str) -> String {
 }
 
 impl World {
-    /// Sets them up. They see two directories, which they cannot write to, as `/source` and `/built`.
+    /// Starts the machines. They see the two directories read-only as `/source` and `/built`.
     ///
     /// # Panics
-    /// When something is refused; ask [`may_have_machines`] first.
+    /// When the setup is denied. Call [`may_have_machines`] first.
     #[must_use]
     pub fn start(shapes: &[Shape], source: &Path, built: &Path) -> Self {
         let dir = tempfile::Builder::new()
@@ -185,7 +186,7 @@ impl World {
         self.dir.path().join("memory/shared")
     }
 
-    /// Runs commands at a place, as root, at a terminal on which `input` is typed.
+    /// Runs commands as root on a host, with `input` typed at its terminal.
     ///
     /// # Panics
     /// When they cannot be run at all.
@@ -222,7 +223,7 @@ impl World {
         let mut typing = File::from(master);
         typing.write_all(input.as_bytes()).expect("it waits there");
         let output = enter.output().expect("timeout and nsenter run");
-        // It hangs up, so not before they have ended.
+        // Dropping this hangs up the terminal, so do it only after the commands have ended.
         drop(typing);
         Ended {
             is_success: output.status.success(),
@@ -231,10 +232,10 @@ impl World {
         }
     }
 
-    /// The same, of which success is expected; gives what it wrote.
+    /// Like [`Self::run`], but expects success and returns the output.
     ///
     /// # Panics
-    /// When it fails, with what the machines have to say.
+    /// When the commands fail. The message includes the machines' journals.
     pub fn must(&self, place: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> String {
         let ended = self.run(place, commands, input, variables);
         assert!(
@@ -261,14 +262,14 @@ impl World {
 
 impl Drop for World {
     fn drop(&mut self) {
-        // Its input ends, and it with all that it started.
+        // Closing its input ends the first process and all its descendants.
         drop(self.first.stdin.take());
-        // The command that watches over it ends it otherwise.
+        // Otherwise its supervising command ends it.
         let _ = self.first.wait();
     }
 }
 
-/// A new disk with its major and minor number. It lasts as long as the file is open or it is mounted.
+/// Attaches a new disk, and returns it with its major and minor number. It lasts while the file is open or the disk is mounted.
 fn attach(backing: &PathBuf) -> (File, String) {
     let file = File::create(backing).expect("a file");
     file.set_len(DISK_BYTES).expect("room for holes");
@@ -289,14 +290,14 @@ fn attach(backing: &PathBuf) -> (File, String) {
     (disk, numbers)
 }
 
-/// Waits for the machines to be there.
+/// Waits until the machines are ready.
 fn await_ready(first: &mut Child) {
     let output = first.stdout.take().expect("it was asked for");
     let (tell, told) = mpsc::channel();
     thread::spawn(move || {
         let mut line = String::new();
         let read = BufReader::new(output).read_line(&mut line);
-        // The test has given up if nobody listens.
+        // If the receiver is gone, the test has timed out.
         let _ = tell.send(read.map(|_| line));
     });
     let line = told.recv_timeout(WORLD_WITHIN);

@@ -1,12 +1,12 @@
-//! Real messages from outside the project, where somebody has put them beside it.
+//! Real messages from outside the project, if a corpus is present beside the workspace.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::{Message, crlf};
 
-/// The messages in `shared/corpus` beside the workspace; none where that directory is not there. Their lines end with
-/// CR LF. A directory that is there, but cannot be read, is a panic: tests would pass without looking.
+/// Returns the messages in `shared/corpus` beside the workspace, with CR LF line endings, or none if that directory does not
+/// exist. Panics if it exists but cannot be read, because tests would otherwise pass without checking anything.
 #[must_use]
 pub fn corpus() -> Vec<Message> {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");

@@ -1,14 +1,14 @@
-//! What each protocol does to the bytes of a message, written down a second time and in the plainest way, so that it can
-//! contradict the servers.
+//! How each protocol transforms the bytes of a message. This is a deliberately simple second implementation, against which the
+//! servers are checked.
 
-/// Received fields that a message may come with over SMTP.
+/// Maximum Received fields of a message that arrives over SMTP.
 const RECEIVED_FIELDS_MAX: usize = 100;
-/// Most CRs before an LF that belong to the line end.
+/// Maximum CRs before an LF that count as part of the line ending.
 const LINE_END_CRS_MAX: usize = 8;
 /// Longest line that may be part of a header without being a field.
 const LINE_BYTES_MAX: usize = 998;
 
-/// Why SMTP refuses a message.
+/// Why SMTP rejects a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// A NUL.
@@ -18,7 +18,7 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    /// Reply code, enhanced code, and a part of the text, by which a person sees what to do.
+    /// Returns the reply code, the enhanced code, and the part of the text that tells a person what to do.
     #[must_use]
     pub fn reply(self) -> (u16, &'static str, &'static str) {
         match self {
@@ -28,8 +28,8 @@ impl Refusal {
     }
 }
 
-/// Why SMTP refuses this message, if it does. One with a fault in its lines that is in a loop as well may be refused for
-/// either; here it counts as the former.
+/// Returns why SMTP rejects this message, if it does. A server may reject a message with both malformed lines and a loop for
+/// either reason; this function reports the former.
 #[must_use]
 pub fn smtp_refusal(message: &[u8]) -> Option<Refusal> {
     let message = as_smtp_carries(message);
@@ -45,7 +45,7 @@ fn received_fields(message: &[u8]) -> usize {
     header.filter(is_received).count()
 }
 
-/// A text whose lines end with LF, or with both, as it goes out: each line ends with CR LF.
+/// Converts LF or CR LF line endings to CR LF.
 #[must_use]
 pub fn crlf(text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len() + text.len() / 30);
@@ -58,7 +58,7 @@ pub fn crlf(text: &[u8]) -> Vec<u8> {
     out
 }
 
-/// A message as programs on Unix keep it: lines end with LF.
+/// Converts a message to Unix line endings (LF).
 #[must_use]
 pub fn lf(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len());
@@ -71,8 +71,8 @@ pub fn lf(message: &[u8]) -> Vec<u8> {
     out
 }
 
-/// What SMTP makes of a message: every line has its end, the last one too, since the dot needs a line of its own; and an empty line
-/// stands between header and body.
+/// Returns a message as SMTP carries it. Every line is terminated, including the last, since the dot needs its own line. An empty
+/// line separates header and body.
 #[must_use]
 pub fn as_smtp_carries(message: &[u8]) -> Vec<u8> {
     let message = with_mended_lines(&with_last_line_end(message));
@@ -90,7 +90,8 @@ pub fn as_smtp_carries(message: &[u8]) -> Vec<u8> {
     [&lines[..body].concat(), end, &lines[body..].concat()].concat()
 }
 
-/// What a delivery stores of a stranger's message: the first line of an mbox is a field, and Return-Path is gone.
+/// Returns an unauthenticated client's message as delivery stores it: a leading mbox line becomes a field, and Return-Path is
+/// removed.
 #[must_use]
 pub fn as_delivered(message: &[u8]) -> Vec<u8> {
     let message = as_smtp_carries(message);
@@ -111,7 +112,7 @@ pub fn as_delivered(message: &[u8]) -> Vec<u8> {
     out
 }
 
-/// Each line ends with CR LF. A CR within a line is a blank before the first empty line, and a line end behind it.
+/// Normalizes line endings to CR LF. A CR within a line becomes a space before the first empty line, and a line ending after it.
 fn with_mended_lines(message: &[u8]) -> Vec<u8> {
     let (mut out, mut lone_cr) = (Vec::new(), &b" "[..]);
     for line in message.split_inclusive(|byte| *byte == b'\n') {
@@ -128,7 +129,7 @@ fn with_mended_lines(message: &[u8]) -> Vec<u8> {
     out
 }
 
-/// Whether a line is a field or goes on with one; or, as the first one, what an mbox has there.
+/// Whether a line is a header field, a continuation line, or (if it is the first) an mbox separator line.
 fn is_field(line: &[u8], is_first: bool) -> bool {
     match is_first {
         true => is_mbox_line(line) || has_name(line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line)),
@@ -161,7 +162,7 @@ fn with_last_line_end(message: &[u8]) -> Vec<u8> {
     message
 }
 
-/// With one more dot before each that begins a line (RFC 5321 section 4.5.2), and without the dot that ends the data.
+/// Dot-stuffs a message (RFC 5321 section 4.5.2), without adding the terminating dot.
 #[must_use]
 pub fn dot_stuffed(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len() + 16);
@@ -174,7 +175,8 @@ pub fn dot_stuffed(message: &[u8]) -> Vec<u8> {
     out
 }
 
-/// What RETR sends of a stored message, without the dots: a bare CR or LF becomes CR LF, and the last line has an end.
+/// Returns a stored message as RETR sends it, before dot-stuffing: a bare CR or LF becomes CR LF, and the last line is
+/// terminated.
 #[must_use]
 pub fn as_pop3_sends(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len() + 2);

@@ -1,7 +1,7 @@
-//! What was put into accounts, to be held against what is found there.
+//! Records what was put into accounts, for comparison with what is found there.
 //!
-//! Invariant: a message is known again by the sender of its envelope, which its trace headers tell, or, where it was
-//! appended and has none, by its bytes.
+//! Invariant: a delivered message is identified by the envelope sender in its trace headers. An appended message has no trace
+//! headers, and is identified by its bytes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,23 +15,23 @@ pub struct Ledger {
 
 #[derive(Clone, Debug)]
 struct Entry {
-    /// What a person calls the message, and how it went in.
+    /// A readable name for the message and how it was sent.
     name: String,
     user: String,
     bytes: Vec<u8>,
 }
 
 impl Ledger {
-    /// A message was delivered over SMTP or LMTP: it is found behind trace headers.
+    /// Records a delivery over SMTP or LMTP. The message is expected with trace headers prepended.
     ///
     /// # Panics
-    /// When another one had that sender.
+    /// When another message had the same sender.
     pub fn delivered(&mut self, sender: String, user: String, name: String, bytes: Vec<u8>) {
         let before = self.delivered.insert(sender, Entry { name, user, bytes });
         assert!(before.is_none(), "two messages of one sender: {before:?}");
     }
 
-    /// A message was appended: it is found as it is.
+    /// Records an APPEND. The message is expected unchanged.
     pub fn appended(&mut self, user: String, name: String, bytes: Vec<u8>) {
         self.appended.push(Entry { name, user, bytes });
     }
@@ -43,8 +43,8 @@ impl Ledger {
         entries.filter(|entry| entry.user == user).count()
     }
 
-    /// Holds `found`, all that one user has, against what should be there. `form` is what the protocol does to bytes on
-    /// their way out. Gives what is wrong, a sentence for each.
+    /// Compares `found`, all messages of one user, with the expected ones. `form` is the protocol's transformation of outgoing
+    /// bytes. Returns one sentence for each difference.
     #[must_use]
     pub fn faults(&self, user: &str, found: &[Vec<u8>], form: fn(&[u8]) -> Vec<u8>) -> Vec<String> {
         let mut faults = Vec::new();
@@ -85,7 +85,7 @@ fn sender(message: &[u8]) -> Option<&str> {
     str::from_utf8(&rest[..end]).ok()
 }
 
-/// What is wrong with one delivered message.
+/// Describes what is wrong with one delivered message, if anything.
 fn fault(sender: &str, entry: &Entry, user: &str, found: &[u8], form: fn(&[u8]) -> Vec<u8>) -> Option<String> {
     let name = &entry.name;
     if entry.user != user {
@@ -125,7 +125,7 @@ fn is_trace(trace: &str, sender: &str, user: &str) -> bool {
     is_sound && received.contains(&format!("for <{user}>"))
 }
 
-/// What stands before the last `count` octets, and some of those.
+/// Returns the text before the last `count` octets, and some of those octets.
 fn before_last(message: &[u8], count: usize) -> String {
     let at = message.len() - count;
     let near = &message[at.saturating_sub(40)..message.len().min(at + 20)];
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn one_octet_shows() {
-        // Who sent it from where, and when, a server may word as it likes.
+        // The server may word the origin and the time as it likes.
         let free = ["a by b", "; now"].map(|text| {
             let start = sound()[0]
                 .windows(text.len())

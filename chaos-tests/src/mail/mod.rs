@@ -1,6 +1,6 @@
-//! Messages to put through a cluster: plain ones, odd ones, damaged ones, and real ones where they are at hand.
+//! Test messages: plain, unusual and damaged ones, and real ones if available.
 //!
-//! Invariant: the same seed makes the same messages, byte for byte, with names that say what is odd about them.
+//! Invariant: the same seed produces the same messages, byte for byte. Their names say what is unusual about them.
 //!
 //! Must not know: how messages are sent, and what a cluster is.
 
@@ -18,9 +18,9 @@ pub use ledger::Ledger;
 /// One message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Message {
-    /// What is odd about it, or where it is from. No two have the same.
+    /// A unique name that says what is unusual about the message, or where it is from.
     pub name: String,
-    /// As it is handed to a client: lines end with CR LF, unless that is what is odd.
+    /// The bytes given to a client. Lines end with CR LF, unless the line endings are the unusual part.
     pub bytes: Vec<u8>,
 }
 
@@ -33,7 +33,7 @@ impl Message {
     }
 }
 
-/// The messages of this project's own making: each oddity once, and `random` more of which `seed` decides.
+/// Returns the generated messages: each unusual case once, and `random` more that `seed` determines.
 #[must_use]
 pub fn of_our_own(seed: u64, random: usize) -> Vec<Message> {
     let mut messages = odd::messages();

@@ -1,12 +1,12 @@
-//! Messages of which each is odd in one way: line ends, dots, lengths, headers, bytes.
+//! Messages that are each unusual in one way: line endings, dots, lengths, headers, bytes.
 
 use super::Message;
 
-/// A header that is like any other.
+/// An ordinary header.
 const HEADER: &str =
     "From: Ann Lee <ann@example.org>\r\nTo: team@demo.test\r\nDate: Mon, 2 Nov 2026 09:30:00 +0100\r\n";
 
-/// All of them.
+/// Returns all of these messages.
 pub(super) fn messages() -> Vec<Message> {
     let parts = [
         plain(),
@@ -22,7 +22,7 @@ pub(super) fn messages() -> Vec<Message> {
     parts.into_iter().flatten().collect()
 }
 
-/// One with a subject of its own, since no two are to be alike.
+/// Builds a message with a unique subject, so that no two are identical.
 fn with_body(name: &str, body: impl AsRef<[u8]>) -> Message {
     let mut bytes = format!(
         "{HEADER}Subject: {name}\r\nMessage-ID: <{}@odd.example>\r\n\r\n",
@@ -33,7 +33,7 @@ fn with_body(name: &str, body: impl AsRef<[u8]>) -> Message {
     Message::new(name, bytes)
 }
 
-/// One with `fields` in front of the others.
+/// Builds a message with `fields` before the other fields.
 fn with_fields(name: &str, fields: impl AsRef<[u8]>) -> Message {
     let mut bytes = fields.as_ref().to_vec();
     bytes.extend_from_slice(with_body(name, "The header is what counts.\r\n").bytes.as_slice());
@@ -114,7 +114,7 @@ fn dots() -> Vec<Message> {
     ]
 }
 
-/// Lines around every length that some program thinks of, in the body and in the header.
+/// Lines with lengths around every common limit, in the body and in the header.
 fn lengths() -> Vec<Message> {
     let mut messages = Vec::new();
     for length in [
@@ -265,7 +265,7 @@ fn charsets() -> Vec<Message> {
     ]
 }
 
-/// At the bound on Received fields, on both sides of it.
+/// Messages on both sides of the limit on Received fields.
 fn hops() -> Vec<Message> {
     let field = |number| {
         format!("Received: from a{number}.example by b{number}.example;\r\n\tMon, 2 Nov 2026 09:30:00 +0100\r\n")
@@ -284,7 +284,7 @@ fn hops() -> Vec<Message> {
 }
 
 fn large() -> Vec<Message> {
-    // Not to be compressed: as base64 of pictures is.
+    // Incompressible, like base64 of images.
     let mut state = 0x2545_f491_4f6c_dd1d_u64;
     let mut next = move || {
         state ^= state << 13;
@@ -310,7 +310,7 @@ fn large() -> Vec<Message> {
     ]
 }
 
-/// What SMTP may not carry, or mends.
+/// Messages that SMTP must reject or repair.
 fn unfit_for_smtp() -> Vec<Message> {
     let unix = String::from_utf8(with_body("lines as unix has them", "one\r\ntwo\r\n").bytes).expect("a text");
     let mac = unix.replace("as unix", "as a mac of 1984").replace("\r\n", "\r");

@@ -1,16 +1,16 @@
-//! Messages whose MIME structure is odd: deep, wide, unfinished, contradictory.
+//! Messages with an unusual MIME structure: deep, wide, unfinished, contradictory.
 
 use super::Message;
 
 const HEADER: &str = "From: ann@example.org\r\nTo: team@demo.test\r\nMIME-Version: 1.0\r\n";
 
-/// All of them.
+/// Returns all of these messages.
 pub(super) fn messages() -> Vec<Message> {
     let parts = [sound(), deep_and_wide(), boundaries(), encodings()];
     parts.into_iter().flatten().collect()
 }
 
-/// One whose header ends with `fields`.
+/// Builds a message whose header ends with `fields`.
 fn entity(name: &str, fields: &str, body: impl AsRef<str>) -> Message {
     let body = body.as_ref();
     Message::new(name, format!("{HEADER}Subject: {name}\r\n{fields}\r\n{body}"))
@@ -94,7 +94,7 @@ fn deep_and_wide() -> Vec<Message> {
 }
 
 impl Message {
-    /// With `fields` in front.
+    /// Prepends `fields`.
     fn with(mut self, fields: &str) -> Self {
         self.bytes.splice(0..0, fields.bytes());
         self

@@ -1,11 +1,11 @@
-//! Messages that a seed decides: a tree of parts with fields and bodies of many kinds, some of it damaged afterwards.
+//! Random messages from a seed: a tree of parts with many kinds of fields and bodies, some of them damaged afterwards.
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use super::Message;
 
-/// Parts inside each other at most; deeper ones are made on purpose elsewhere.
+/// Maximum nesting depth. Deeper messages are built explicitly elsewhere.
 const DEPTH_MAX: usize = 4;
 /// Largest body of one part, most being far smaller.
 const BODY_BYTES_MAX: usize = 200_000;
@@ -42,7 +42,7 @@ impl Maker {
         choices[self.below(choices.len())]
     }
 
-    /// Small numbers far more often than large ones.
+    /// Returns a random size, strongly biased towards small values.
     fn size(&mut self, max: usize) -> usize {
         let bits = self.rng.random_range(0.0..(max as f64).log2());
         bits.exp2() as usize
@@ -107,7 +107,7 @@ impl Maker {
         }
     }
 
-    /// The last fields of a header, and what they announce.
+    /// Writes the last fields of a header, and the content that they announce.
     fn entity(&mut self, depth: usize, out: &mut Vec<u8>) {
         match self.below(if depth == 0 { 4 } else { 8 }) {
             0..4 => {
@@ -145,9 +145,10 @@ impl Maker {
         out.extend_from_slice(format!("--{boundary}--\r\n").as_bytes());
     }
 
-    /// Harms the message; says how. What SMTP may carry, it still may, but for the last kind.
+    /// Damages the message and returns a description. Except for the last kind of damage, a message that was valid for SMTP stays
+    /// valid.
     fn damage(&mut self, bytes: &mut Vec<u8>) -> &'static str {
-        // The first line keeps it apart from all others.
+        // Preserve the first line, which makes the message unique.
         let start = bytes.iter().position(|byte| *byte == b'\n').map_or(0, |at| at + 1);
         let lines: Vec<usize> = (start..bytes.len()).filter(|at| bytes[*at - 1] == b'\n').collect();
         let Some(&line) = lines.get(self.below(lines.len().max(1))) else {

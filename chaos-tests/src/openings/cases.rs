@@ -19,7 +19,7 @@ pub(super) struct Case {
 pub(super) enum Fault {
     Once(Traced, Wrong),
     NoLinks(Links),
-    /// The file has another content, or is gone. With that in words.
+    /// The file has different contents or is missing. The string describes the damage.
     Damage(PathBuf, Option<Vec<u8>>, String),
 }
 
@@ -79,7 +79,7 @@ fn wrong_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
     }
 }
 
-/// Each bit of each record header: on the disk, and in the last read of it.
+/// Flips each bit of each record header, once on disk and once in the last read of it.
 fn flipped_headers(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'static str, Fault)) {
     let headers = headers(path, bytes);
     for at in headers.iter().flat_map(|start| *start..start + HEADER) {

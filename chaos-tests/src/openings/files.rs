@@ -1,4 +1,4 @@
-//! The files below a directory, in memory.
+//! An in-memory snapshot of the files below a directory.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 /// Contents by relative path.
 pub(super) type Files = BTreeMap<PathBuf, Vec<u8>>;
 
-/// All files below `root`, but for RocksDB's lock and text logs.
+/// Reads all files below `root`, except RocksDB's lock and text logs.
 pub(super) fn read(root: &Path) -> Files {
     let (mut files, mut left) = (Files::new(), vec![root.to_owned()]);
     while let Some(dir) = left.pop() {
@@ -25,7 +25,7 @@ pub(super) fn read(root: &Path) -> Files {
     files
 }
 
-/// Replaces all that is below `root`.
+/// Replaces everything below `root`.
 pub(super) fn write(root: &Path, files: &Files) {
     for entry in fs::read_dir(root).expect("it can be listed") {
         fs::remove_dir_all(entry.expect("it can be listed").path()).expect("it can be removed");

@@ -1,13 +1,13 @@
-//! One fault at a time in the opening of a shelf (DESIGN D35).
+//! Opens a shelf under one fault at a time (DESIGN D35).
 //!
-//! The shelf has tables from several openings, blobs that went past the write-ahead log, and two live logs. It was stopped in order,
-//! or its power was cut in the middle of a write. `cases.rs` lists the faults. Each case opens a fresh copy, as a node would:
+//! The shelf has tables from several openings, blobs that bypassed the write-ahead log, and two live logs. It was shut down
+//! cleanly, or lost power in the middle of a write. `cases.rs` lists the faults. Each case opens a fresh copy, as a node would:
 //!
 //! | fault | must end with |
 //! |---|---|
-//! | one call goes wrong once; the file system has no links | a sound shelf with all rows equal |
-//! | the power is cut at a call | the same at the next opening, but for what was being written |
-//! | a file is damaged | the same, or a refusal that has lost no file |
+//! | one call goes wrong once; the file system has no links | a healthy shelf with all rows equal |
+//! | the power is cut at a call | the same at the next opening, except for what was being written |
+//! | a file is damaged | the same, or a refusal to open that loses no file |
 
 mod cases;
 mod files;
@@ -27,17 +27,17 @@ use self::rig::{Outcome, Rig, Stop};
 /// Which cases to run.
 #[derive(Clone, Copy, Debug)]
 pub struct Sample {
-    /// Decides the order of the cases.
+    /// Seed for the order of the cases.
     pub seed: u64,
-    /// How many of each kind, for each way of stopping.
+    /// Number of cases of each kind, for each way of stopping.
     pub per_kind: usize,
 }
 
-/// How the cases of each kind have ended.
+/// The outcomes of the cases, by kind.
 #[derive(Debug, Default)]
 pub struct Report {
     kinds: BTreeMap<&'static str, Tally>,
-    /// The cases that ended otherwise than they must.
+    /// The cases with an unexpected outcome.
     pub failures: Vec<String>,
 }
 
@@ -45,12 +45,12 @@ pub struct Report {
 struct Tally {
     equal: usize,
     refused: usize,
-    /// The call did not come in that run: compactions begin when they like.
+    /// The targeted call did not occur in that run, because compaction timing varies.
     missed: usize,
 }
 
 impl Report {
-    /// The number of cases whose fault has struck, and that ended as they must.
+    /// Returns the number of cases whose fault was triggered and whose outcome was correct.
     #[must_use]
     pub fn passed(&self) -> usize {
         self.kinds.values().map(|tally| tally.equal + tally.refused).sum()
@@ -74,7 +74,7 @@ impl fmt::Display for Report {
     }
 }
 
-/// Runs the cases. `program` is `chaos`, which uses the shelf: the process that serves a mount must not.
+/// Runs the cases. `program` is the `chaos` binary, which accesses the shelf because the process that serves a mount must not.
 ///
 /// # Panics
 /// When nothing can be mounted, or the shelf cannot be written without any fault.

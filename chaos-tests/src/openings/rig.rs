@@ -21,7 +21,7 @@ use crate::process::limits::PATIENCE;
 /// Openings that have written to the shelf before its last one.
 const EARLIER_OPENINGS: usize = 2;
 
-/// How the last opening of the shelf has ended.
+/// How the shelf was last stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stop {
     InOrder,
@@ -40,13 +40,13 @@ type Rows = Vec<(&'static str, Vec<u8>, Vec<u8>)>;
 pub(super) struct Rig {
     /// The shelf and the state directory of its node.
     pub(super) files: Files,
-    /// The same after each earlier opening.
+    /// The same files after each earlier opening.
     pub(super) older: Vec<Files>,
-    /// What a process does that opens the shelf, reads it and closes it.
+    /// The calls of a process that opens, reads and closes the shelf.
     pub(super) calls_of_reader: Vec<Traced>,
-    /// The same for one that also writes.
+    /// The calls of a process that also writes.
     pub(super) calls_of_writer: Vec<Traced>,
-    /// What the writer of the shelf said that its replicas have.
+    /// The replica contents that the shelf's writer reported.
     acknowledged: String,
     /// All rows of its database.
     rows: Rows,
@@ -90,7 +90,7 @@ impl Rig {
             Stop::InOrder => Task::Install,
             Stop::PowerCut => Task::InstallAndDie,
         });
-        // With this seed a part of the last write is left.
+        // With this seed, part of the last write survives.
         let lost = self.mount.lose_unsynced(Loss::Some { seed: 1 });
         lost.expect("files can be changed");
         self.files = files::read(self.mount.files());
@@ -104,7 +104,7 @@ impl Rig {
         self.mount.end_trace().0
     }
 
-    /// Runs a case. The error says what must not have happened.
+    /// Runs a case. The error describes the violation.
     pub(super) fn run(&self, fault: &Fault) -> Result<Outcome, String> {
         match fault {
             Fault::Once(call, wrong) => self.run_once(call, *wrong),
@@ -146,7 +146,7 @@ impl Rig {
         let lost = if said.starts_with(REFUSED) {
             before.iter().find(|(path, content)| after.get(*path) != Some(content))
         } else if said.starts_with(DOUBTFUL) && FileKind::of(damaged) == FileKind::Wal {
-            // It has opened: its old files are kept aside, and a compaction may have merged tables.
+            // The shelf opened: its old files are set aside, and a compaction may have merged tables.
             let counts = |path: &Path| path.starts_with("shelf/db") && FileKind::of(path) != FileKind::Sst;
             let is_kept = |content| after.values().any(|kept| kept == content);
             before.iter().find(|(path, content)| counts(path) && !is_kept(*content))
@@ -168,7 +168,7 @@ impl Rig {
         }
     }
 
-    /// What the opening served has to be right, and so has what it left.
+    /// Checks both the data that the opened shelf served and the data that it left on disk.
     fn expect_all_rows(&self, said: &str) -> Result<Outcome, String> {
         let outcome = self.expect_acknowledged(said)?;
         self.expect_stored_rows().map(|()| outcome)
@@ -204,12 +204,12 @@ impl Rig {
         self.use_shelf(task, self.mount.at())
     }
 
-    /// Much faster, and without faults of calls.
+    /// Runs the task directly on the backing directory: much faster, and without call faults.
     fn behind_mount(&self, task: Task) -> String {
         self.use_shelf(task, self.mount.files())
     }
 
-    /// What a process says that does the task.
+    /// Runs the task in a child process and returns its output.
     fn use_shelf(&self, task: Task, root: &Path) -> String {
         let mut command = Command::new(&self.program);
         let task = task.to_possible_value().expect("none is hidden");
@@ -219,7 +219,7 @@ impl Rig {
         let (sender, said) = mpsc::channel();
         thread::spawn(move || {
             let mut text = String::new();
-            // Nobody listens after the timeout.
+            // The receiver is gone after the timeout.
             let _ = sender.send(output.read_to_string(&mut text).map(|_| text));
         });
         let said = said.recv_timeout(PATIENCE);

@@ -1,4 +1,4 @@
-//! The process that uses the shelf. It says one line: a digest of what the replicas have, or why it has none.
+//! The process that uses the shelf. It prints one line: a digest of the replicas' contents, or why there is none.
 
 use std::error::Error;
 use std::fs;
@@ -25,12 +25,12 @@ pub(super) const DOUBTFUL: &str = "doubtful";
 const WRITTEN: ReplicaId = ReplicaId(1);
 /// Gets a snapshot.
 const INSTALLED: ReplicaId = ReplicaId(2);
-/// Is made by the last write that is synced.
+/// Created by the last synced write.
 const LAST: ReplicaId = ReplicaId(3);
-/// Gets what may be lost, and is left out of the digest.
+/// Gets data that may be lost, and is excluded from the digest.
 const EXTRA: ReplicaId = ReplicaId(4);
 const SNAPSHOT_BLOBS: u64 = 3;
-/// Examinations and openings after which a single misread must be over.
+/// The number of examinations and openings within which the shelf must recover from a single bad read.
 const TRIALS_MAX: usize = 5;
 
 type Outcome<T> = Result<T, Box<dyn Error>>;
@@ -38,11 +38,11 @@ type Outcome<T> = Result<T, Box<dyn Error>>;
 /// What to do with the shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Task {
-    /// Make it if it is not there, and write to it
+    /// Create the shelf if it does not exist, and write to it
     Write,
     /// Write, install a snapshot, and write again
     Install,
-    /// The same, then end in the middle of a write
+    /// The same, then exit in the middle of a write
     InstallAndDie,
     /// Read it, and open it again as the verdicts say
     Read,
@@ -140,7 +140,7 @@ fn replica(shelf: &Shelf, id: ReplicaId) -> Result<ReplicaStore, ShelfError> {
     shelf.replica(id).or_else(|_| shelf.create_replica(id, GroupId(1)))
 }
 
-/// An entry with a head of so many bytes and a blob, a row of state, and a vote, which syncs that.
+/// Writes an entry with a head of `head_bytes` and a blob, a state row, and a vote, which syncs them.
 fn write(store: &ReplicaStore, head_bytes: usize) -> Outcome<()> {
     let index = LogIndex(store.bounds()?.last.map_or(0, |(last, _)| last.0 + 1));
     let entry = LogEntry::new(index, vec![9; head_bytes].into(), Some(blob(index)));
@@ -156,7 +156,7 @@ fn put_state(store: &ReplicaStore, index: LogIndex, key: &[u8], value: Vec<u8>) 
     store.write_state(index, &changes.finish().batch)
 }
 
-/// Its blobs are in no write-ahead log, and their flush begins another one.
+/// Installs a snapshot. Its blobs bypass the write-ahead log, and their flush starts a new log.
 fn install(store: &ReplicaStore) -> Outcome<()> {
     let staging = store.stage(b"snapshot")?;
     staging.put_state([(b"row", Bytes::from_static(b"installed"))])?;
@@ -178,7 +178,7 @@ fn durably(begin: impl FnOnce(Done)) -> Outcome<()> {
     Ok(receiver.recv()??)
 }
 
-/// A single node knows of a lost end of its log only by the mark, which is written once a second.
+/// A single node can detect a lost log tail only from the mark, which is written once a second.
 fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
     let wanted = shelf.high_water().to_le_bytes();
     let has_it = |file: fs::DirEntry| {

@@ -1,4 +1,4 @@
-//! A cluster that runs: its directory, its ports, its demo, and those of its nodes that were started by hand.
+//! A running cluster: its directory, its ports, its demo process, and the nodes that were started manually.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -23,7 +23,7 @@ use super::ports::Ports;
 use super::programs::Programs;
 use crate::fault_fs::{Calls, Fault, FaultId, Loss, Lost, Mount};
 
-/// How large a cluster is.
+/// The size of a cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct Shape {
     /// Nodes, `n1` and so on.
@@ -46,48 +46,48 @@ impl Shape {
     };
 }
 
-/// Where the demo is, in the directory that goes with the cluster.
+/// The demo's subdirectory in the cluster's temporary directory.
 const DIR: &str = "demo";
 const CLUSTER_FILE: &str = "cluster.toml";
 
-/// A cluster of real processes. Stopped when dropped; its directory goes with it, unless the test failed.
+/// A cluster of real processes. Dropping it stops it, and removes its directory unless the test failed.
 pub struct Cluster {
     shape: Shape,
     root: Option<TempDir>,
     pub(super) dir: PathBuf,
     ports: Ports,
-    /// What the next demo and the next node are started with.
+    /// The programs with which the next demo and the next node start.
     programs: Programs,
     demo: Option<Demo>,
-    /// Started by hand, by the number of their node.
+    /// Manually started nodes, by node number.
     children: Vec<(u16, Child)>,
-    /// By node and shelf, where the shelves are on mounts.
+    /// The mounts by node and shelf, if the shelves are on mounts.
     mounts: BTreeMap<(u16, u16), Mount>,
 }
 
 impl Cluster {
-    /// Founds a cluster in a directory of its own and returns once it is ready.
+    /// Bootstraps a cluster in its own directory and returns once it is ready.
     ///
     /// # Panics
-    /// When it does not get ready.
+    /// When it does not become ready.
     #[must_use]
     pub fn start(shape: Shape) -> Self {
         Self::start_with(shape, Programs::get())
     }
 
-    /// The same with the programs of another release.
+    /// Like [`Self::start`], with the programs of another release.
     ///
     /// # Panics
-    /// When it does not get ready.
+    /// When it does not become ready.
     #[must_use]
     pub fn start_with(shape: Shape, programs: &Programs) -> Self {
         Self::start_with_spare_ports(shape, programs, 0)
     }
 
-    /// The same, with ports for nodes that a test adds later.
+    /// Like [`Self::start_with`], and reserves ports for nodes that a test adds later.
     ///
     /// # Panics
-    /// When it does not get ready.
+    /// When it does not become ready.
     #[must_use]
     pub fn start_with_spare_ports(shape: Shape, programs: &Programs, spare_nodes: u16) -> Self {
         let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
@@ -97,10 +97,10 @@ impl Cluster {
         cluster
     }
 
-    /// Unpacks the directory of a demo that another program ran, for [`Self::start_demo`]. Its nodes get ports that are free here.
+    /// Unpacks the directory of a demo that another program ran, for [`Self::start_demo`]. Its nodes are assigned free ports.
     ///
     /// # Panics
-    /// When `archive` is no such directory, packed by tar and zstd.
+    /// When `archive` is not such a directory, packed by tar and zstd.
     #[must_use]
     pub fn unpack(archive: &Path) -> Self {
         let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
@@ -117,7 +117,7 @@ impl Cluster {
             nodes: config.nodes.len().try_into().expect("a few nodes"),
             shelves: config.nodes[0].shelves.len().try_into().expect("a few shelves"),
             groups: config.groups,
-            // The demo makes none that are missing.
+            // The demo does not create missing accounts.
             accounts: 0,
         };
         let cluster = Self::new(shape, 0, root);
@@ -125,7 +125,7 @@ impl Cluster {
         cluster
     }
 
-    /// One that does not run.
+    /// Creates a cluster that is not running yet.
     fn new(shape: Shape, spare_nodes: u16, root: TempDir) -> Self {
         Self {
             shape,
@@ -139,13 +139,12 @@ impl Cluster {
         }
     }
 
-    /// Installs another release: demos and nodes that start from now on run its programs. Tests go on asking with the tool that
-    /// is under test.
+    /// Installs another release: demos and nodes that start from now on run its programs. Tests keep using the tool under test.
     pub fn install(&mut self, programs: &Programs) {
         self.programs = programs.clone();
     }
 
-    /// Writes this cluster's ports into a cluster file that has others.
+    /// Replaces the ports in the cluster file with this cluster's ports.
     fn take_ports(&self) {
         let file = self.file();
         let text = fs::read_to_string(&file).expect("it was read before");
@@ -160,17 +159,17 @@ impl Cluster {
         fs::write(&file, text.lines().map(line).collect::<String>()).expect("it can be written");
     }
 
-    /// The same with every shelf on a mount of its own, on which things can go wrong. The shelves are made on ordinary
-    /// directories; then these become what is behind the mounts.
+    /// Starts a cluster with every shelf on its own fault-injecting mount. The shelves are created in ordinary directories, which
+    /// then become the backing directories of the mounts.
     ///
     /// # Panics
-    /// When the cluster does not get ready, or nothing can be mounted.
+    /// When the cluster does not become ready, or nothing can be mounted.
     #[must_use]
     pub fn start_on_mounts(shape: Shape, seed: u64) -> Self {
         let mut cluster = Self::start(shape);
         let ended = cluster.stop();
         assert!(ended.iter().all(ExitStatus::success), "{ended:?}");
-        // Leaders come back while a test looks.
+        // A short probation lets leaders return within the time of a test.
         cluster.set_limit("shelf_probation_s = 2");
         for node in cluster.nodes() {
             for shelf in 1..=shape.shelves {
@@ -202,7 +201,7 @@ impl Cluster {
     /// The mount that a shelf is on.
     ///
     /// # Panics
-    /// When there is no such shelf, or the shelves are on no mounts.
+    /// When there is no such shelf, or the shelves are not on mounts.
     #[must_use]
     pub fn shelf(&self, node: u16, shelf: u16) -> &Mount {
         let mount = self.mounts.get(&(node, shelf));
@@ -215,12 +214,11 @@ impl Cluster {
         mounts.map(|(_, mount)| mount)
     }
 
-    /// Cuts the power of some nodes at one instant, and returns once they are gone, with what was lost: from that instant on
-    /// nothing reaches their shelves, and what is not durable there by then is lost. What else is wrong with the shelves
-    /// stays.
+    /// Cuts the power of some nodes at the same instant. From then on no call reaches their shelves, and data that is not durable
+    /// is lost. Other faults on the shelves remain. Returns what was lost, once the nodes have exited.
     ///
     /// # Panics
-    /// When one of them does not run, or the shelves are on no mounts.
+    /// When one of them is not running, or the shelves are not on mounts.
     pub fn cut_power(&mut self, nodes: &[u16], loss: Loss) -> Lost {
         assert!(self.mounts(nodes).next().is_some(), "there are no mounts");
         let calls = Calls::All;
@@ -240,12 +238,12 @@ impl Cluster {
     /// Runs the demo on the cluster's directory, after [`Self::stop`] or [`Self::unpack`], and returns its `ready` line.
     ///
     /// # Panics
-    /// When it does not get ready, or runs already.
+    /// When it does not become ready, or is already running.
     pub fn start_demo(&mut self) -> String {
         self.start_demo_with(&[])
     }
 
-    /// The same with further arguments.
+    /// Like [`Self::start_demo`], with additional arguments.
     ///
     /// # Panics
     /// As [`Self::start_demo`].
@@ -257,7 +255,7 @@ impl Cluster {
             groups,
             accounts,
         } = self.shape;
-        // Tests may run under nohup, which a demo would take for its own.
+        // Reset SIGHUP to its default: if the tests run under nohup, the demo would inherit that.
         let mut demo = Command::new("env");
         demo.arg("--default-signal=HUP").arg(&self.programs.tool);
         demo.arg("--dir").arg(&self.dir);
@@ -269,8 +267,8 @@ impl Cluster {
         self.demo.as_mut().expect("just set").line("ready", START_WITHIN)
     }
 
-    /// Kills all nodes and moves their directory to the returned path. The cluster is then a new demo of at most as many nodes, at
-    /// the same ports, with a cluster file and nothing else.
+    /// Kills all nodes and moves their directory to the returned path. The cluster is then a new demo with at most as many nodes,
+    /// on the same ports, with only a cluster file.
     ///
     /// # Panics
     /// When a node does not run.
@@ -292,15 +290,15 @@ impl Cluster {
         former
     }
 
-    /// The next line of the demo that starts so.
+    /// Returns the demo's next output line that begins with `start`.
     ///
     /// # Panics
-    /// When there is none in time.
+    /// On a timeout.
     pub fn line(&mut self, start: &str) -> String {
         self.demo.as_mut().expect("the demo runs").line(start, PATIENCE)
     }
 
-    /// The line with this text that the demo has said before the last line that was asked for.
+    /// Returns the demo's output line that contains `text`, among those before the last requested line.
     ///
     /// # Panics
     /// When there is none.
@@ -311,10 +309,10 @@ impl Cluster {
             .unwrap_or_else(|| panic!("the demo has not said {text:?}"))
     }
 
-    /// What the demo has said that starts so, before the last line that was asked for.
+    /// Returns the demo's output line that begins with `start`, among those before the last requested line.
     ///
     /// # Panics
-    /// When it has not.
+    /// When there is none.
     #[must_use]
     pub fn said(&self, start: &str) -> &str {
         let demo = self.demo.as_ref().expect("the demo runs");
@@ -322,7 +320,7 @@ impl Cluster {
         line.unwrap_or_else(|| panic!("no line {start:?} of the demo in {:#?}", demo.seen))
     }
 
-    /// Where a node has a service, by the service's standard port (DESIGN section 6).
+    /// Returns a node's port for the service with this standard port (DESIGN section 6).
     #[must_use]
     pub fn port(&self, node: u16, standard_port: u16) -> u16 {
         self.ports.base + 1_000 * node + standard_port
@@ -351,14 +349,14 @@ impl Cluster {
         self.dir.join(format!("n{node}"))
     }
 
-    /// Whether a process has the node's directory.
+    /// Whether a process holds the lock on the node's directory.
     #[must_use]
     pub fn is_running(&self, node: u16) -> bool {
         let lock = File::open(self.node_dir(node).join(LOCK_FILE));
         lock.is_ok_and(|lock| Flock::lock(lock, FlockArg::LockSharedNonblock).is_err())
     }
 
-    /// The process of a node that runs.
+    /// Returns the PID of a running node.
     ///
     /// # Panics
     /// When it does not run.
@@ -392,7 +390,7 @@ impl Cluster {
         }
         for node in nodes {
             wait_for(&format!("n{node} is gone"), || {
-                // A process ends when none of its calls hangs any more.
+                // A process cannot exit while one of its calls hangs.
                 self.mounts(nodes).for_each(Mount::let_go);
                 (!self.is_running(*node)).then_some(())
             });
@@ -400,7 +398,7 @@ impl Cluster {
         self.reap(nodes);
     }
 
-    /// Stops a node in order, as systemd does, and returns once it is gone.
+    /// Stops a node cleanly, as systemd does, and returns once it has exited.
     ///
     /// # Panics
     /// When it does not run, or does not stop.
@@ -410,7 +408,7 @@ impl Cluster {
         self.reap(&[node]);
     }
 
-    /// Waits for the ends of processes that were started by hand.
+    /// Waits for manually started processes to exit.
     fn reap(&mut self, nodes: &[u16]) {
         for (node, child) in &mut self.children {
             if nodes.contains(node) {
@@ -420,7 +418,7 @@ impl Cluster {
         self.children.retain(|(node, _)| !nodes.contains(node));
     }
 
-    /// Starts a node that does not run, as the demo says that it is done by hand. Does not wait.
+    /// Starts a stopped node with the manual command that the demo documents. Does not wait.
     ///
     /// # Panics
     /// When it cannot be started.
@@ -455,10 +453,10 @@ impl Cluster {
         self.children.push((node, child));
     }
 
-    /// Runs a node that is not expected to start, with a cluster file of its own, until it ends, and returns what it said.
+    /// Runs a node that is expected to fail at startup, with the given cluster file. Returns its output once it exits.
     ///
     /// # Panics
-    /// When it does not end, or not with status 1: it could not start.
+    /// When it does not exit, or not with status 1 (failed to start).
     #[must_use]
     pub fn run_failing_node(&mut self, node: u16, file: &Path) -> String {
         assert!(!self.is_running(node), "n{node} runs already");
@@ -477,7 +475,7 @@ impl Cluster {
         thread::spawn(move || {
             let mut text = String::new();
             let read = told.read_to_string(&mut text);
-            // The other end goes with the test.
+            // The receiver is dropped when the test ends.
             let _ = sender.send(read.map(|_| text));
         });
         let Ok(said) = said.recv_timeout(PATIENCE) else {
@@ -494,7 +492,7 @@ impl Cluster {
     /// Waits until a node greets mail clients.
     ///
     /// # Panics
-    /// When it does not, or ends.
+    /// When it does not, or exits.
     pub fn wait_until_up(&mut self, node: u16) {
         let port = self.port(node, 143);
         let children = &mut self.children;
@@ -508,15 +506,15 @@ impl Cluster {
         });
     }
 
-    /// Ends the demo, which stops every node, and says how both it and the nodes that were started by hand ended.
+    /// Stops the demo, which stops every node. Returns the exit statuses of the demo and of the manually started nodes.
     ///
     /// # Panics
-    /// When the demo does not run, or does not end.
+    /// When the demo is not running, or does not exit.
     pub fn stop(&mut self) -> Vec<ExitStatus> {
         self.stop_by(Signal::SIGTERM)
     }
 
-    /// The same by another signal.
+    /// Like [`Self::stop`], with another signal.
     ///
     /// # Panics
     /// As [`Self::stop`].
@@ -531,7 +529,8 @@ impl Cluster {
         ended
     }
 
-    /// Kills what the demo could not stop: nothing may outlive its test. A node is known by the file in its command line.
+    /// Kills nodes that the demo could not stop, so that none outlives its test. A node is identified by the file in its command
+    /// line.
     fn end_leftovers(&self) {
         let file = self.file().into_os_string().into_encoded_bytes();
         for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
@@ -540,13 +539,13 @@ impl Cluster {
             if let Some(pid) = pid
                 && command_line.split(|byte| *byte == 0).any(|word| word == file)
             {
-                // It may have ended since.
+                // It may have exited already.
                 let _ = kill(Pid::from_raw(pid), Signal::SIGKILL);
             }
         }
     }
 
-    /// Leaves the directory behind, to be looked at.
+    /// Preserves the directory for inspection.
     pub fn keep(&mut self) -> &Path {
         if let Some(root) = self.root.take() {
             let _ = root.keep();
@@ -584,12 +583,12 @@ impl Drop for Cluster {
             let _ = child.kill();
             let _ = child.wait();
         }
-        // Before the directory goes that they are in.
+        // Unmount before their parent directory is removed.
         self.mounts.clear();
     }
 }
 
-/// Whether something that greets listens there.
+/// Whether a server on this port sends a greeting.
 fn greets(port: u16) -> bool {
     let greet = || {
         let mut stream = TcpStream::connect(("127.0.0.1", port))?;
@@ -599,10 +598,10 @@ fn greets(port: u16) -> bool {
     greet().is_ok()
 }
 
-/// Looks until `look` finds something.
+/// Polls until `look` returns a value.
 ///
 /// # Panics
-/// When it does not in the end.
+/// On a timeout.
 pub(super) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + PATIENCE;
     loop {

@@ -1,4 +1,4 @@
-//! `holdfast demo` as a process: what it says, and its end.
+//! The `holdfast demo` process: reads its output and stops it.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -11,22 +11,22 @@ use nix::unistd::Pid;
 
 use super::limits::{LOOK_EVERY, STOP_WITHIN};
 
-/// A demo that runs, and the lines that it writes.
+/// A running demo and its output.
 pub(super) struct Demo {
     process: Child,
     lines: Receiver<String>,
-    /// Lines that were skipped, to be shown when another one does not come.
+    /// Skipped lines, shown if an expected line does not appear.
     pub(super) seen: Vec<String>,
 }
 
 impl Demo {
-    /// Starts it with a command line of its own.
+    /// Starts the demo with the given command.
     pub(super) fn start(mut command: Command) -> Self {
         let mut process = command.stdout(Stdio::piped()).spawn().expect("the demo starts");
         let out = process.stdout.take().expect("a pipe");
         let (sender, lines) = mpsc::channel();
         thread::spawn(move || {
-            // The other end goes with the test.
+            // The receiver is dropped when the test ends.
             let _ = BufReader::new(out)
                 .lines()
                 .map_while(Result::ok)
@@ -39,7 +39,7 @@ impl Demo {
         }
     }
 
-    /// The next line that starts so.
+    /// Returns the next line that begins with `start`.
     pub(super) fn line(&mut self, start: &str, within: Duration) -> String {
         let deadline = Instant::now() + within;
         loop {
@@ -52,10 +52,10 @@ impl Demo {
         }
     }
 
-    /// Lets it stop its nodes, and ends it when it takes too long.
+    /// Signals the demo to stop its nodes, and kills it on a timeout.
     pub(super) fn stop(mut self, signal: Signal) -> ExitStatus {
         let pid = Pid::from_raw(self.process.id().try_into().expect("a pid"));
-        // It may have ended already.
+        // It may have exited already.
         let _ = kill(pid, signal);
         let deadline = Instant::now() + STOP_WITHIN;
         while Instant::now() < deadline {

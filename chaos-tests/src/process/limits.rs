@@ -1,26 +1,26 @@
-//! Every bound of the tests with real processes, in one place.
+//! All limits of the tests with real processes.
 
 use std::time::Duration;
 
-/// Waiting for a state of the cluster ends with this; a machine that is busy with other tests needs some of it.
+/// Timeout for waiting for a cluster state. It allows for a machine that is busy with other tests.
 pub const PATIENCE: Duration = Duration::from_secs(120);
-/// For how long mail may wait whose groups were out of reach for a while: it is tried every five minutes at least.
+/// How long mail may stay queued after its groups were unreachable. It is retried at least every five minutes.
 pub const QUEUED_WITHIN: Duration = Duration::from_secs(420);
-/// Looks in a row at which nothing may wait: a replica that is asked may not know yet of what was queued a moment ago.
+/// Consecutive polls that must find the queue empty. The queried replica may not know of recently queued mail yet.
 pub const QUEUE_LOOKS: u32 = 20;
-/// How long a cluster may take to start, its first founding included. The demo gives up by itself before that.
+/// Timeout for starting a cluster, including its bootstrap. The demo's own timeout is shorter.
 pub const START_WITHIN: Duration = Duration::from_secs(240);
-/// How long a cluster may take to stop. The demo gives up by itself before that.
+/// Timeout for stopping a cluster. The demo's own timeout is shorter.
 pub const STOP_WITHIN: Duration = Duration::from_secs(60);
-/// Time between two looks at a state that is waited for.
+/// Poll interval while waiting for a state.
 pub const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// How long a listener may take to greet, before it is asked again.
+/// Timeout for a listener's greeting, after which it is tried again.
 pub const GREET_WITHIN: Duration = Duration::from_secs(5);
-/// How long a client waits for one reply: longer than any time limit of a server, and any pause that a failover may be.
+/// Timeout for one reply: longer than any server timeout and any failover pause.
 pub const REPLY_WITHIN: Duration = Duration::from_secs(60);
-/// Longest line that a client takes, in bytes.
+/// Longest line that a client accepts, in bytes.
 pub const LINE_BYTES_MAX: u64 = 1 << 20;
-/// Longest literal that a client takes, in bytes.
+/// Longest literal that a client accepts, in bytes.
 pub const LITERAL_BYTES_MAX: usize = 64 << 20;
 /// Lines of a node's log that are shown when a test fails.
 pub const LOG_LINES: usize = 30;

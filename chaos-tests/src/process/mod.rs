@@ -1,11 +1,10 @@
-//! Clusters of real processes on real disks, for tests that kill them: `holdfast demo` founds and starts one, tests kill
-//! its nodes and start them again as an operator would.
+//! Clusters of real processes on real disks, for tests that kill them. `holdfast demo` bootstraps and starts a cluster. Tests
+//! kill its nodes and restart them as an operator would.
 //!
-//! This is the one harness of that kind. It panics when it cannot do what a test asks for, with what it saw last; a
-//! cluster whose test fails leaves its directory behind and shows the end of each node's log.
+//! This is the only harness of its kind. When it cannot do what a test asks, it panics with the last state that it saw. When a
+//! test fails, the cluster preserves its directory and prints the end of each node's log.
 //!
-//! Must not know: what is inside a node. Everything goes through ports, signals, files that are documented, and the
-//! operator's tool.
+//! Must not know: the internals of a node. It uses only ports, signals, documented files, and the operator's tool.
 
 pub mod client;
 mod cluster;

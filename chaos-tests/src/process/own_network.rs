@@ -1,23 +1,23 @@
-//! A network in which a cluster is alone, so that its nodes can be cut off from each other.
+//! A private network namespace for one cluster, so that its nodes can be partitioned.
 //!
-//! Invariant: nothing outside of it is reached or changed. It is gone with the last process that is in it.
+//! Invariant: nothing outside the namespace is reached or changed. It disappears with its last process.
 
 use std::process::{Command, Stdio};
 
 use nix::sched::{CloneFlags, unshare};
 
-/// What its rules are in: one table, which is in this network alone.
+/// The firewall table for the rules. It exists only in this namespace.
 const TABLE: &str = "inet cuts";
 
-/// The network that the calling thread is in, with all threads and processes that it starts from now on: a loopback device,
-/// and nothing else.
+/// The network namespace of the calling thread, and of all threads and processes that it starts from now on. It has only a
+/// loopback device.
 pub struct OwnNetwork(());
 
 impl OwnNetwork {
-    /// Leaves the network that the calling thread was in, for ever.
+    /// Permanently moves the calling thread into a new network namespace.
     ///
     /// # Panics
-    /// When the system does not let us: it takes root.
+    /// When that is not permitted: it requires root.
     #[must_use]
     pub fn enter() -> Self {
         unshare(CloneFlags::CLONE_NEWNET).expect("a network of its own takes root");
@@ -31,35 +31,34 @@ impl OwnNetwork {
         Self(())
     }
 
-    /// From now on names are looked up by these texts, in place of the machine's `/etc/hosts` and `/etc/resolv.conf`. The calling
-    /// thread gets mounts of its own for that.
+    /// Replaces `/etc/hosts` and `/etc/resolv.conf` with these texts. The calling thread gets its own mount namespace for that.
     ///
     /// # Panics
-    /// When the system does not let us.
+    /// When that is not permitted.
     pub fn resolve_by(&self, hosts: &str, resolvers: &str) {
         unshare(CloneFlags::CLONE_NEWNS).expect("mounts of its own take root");
         run("mount", &["--make-rprivate", "/"]);
         for (path, text) in [("/etc/hosts", hosts), ("/etc/resolv.conf", resolvers)] {
-            // The mount keeps the file after its name is gone.
+            // The mount keeps the file alive after it is unlinked.
             let file = tempfile::NamedTempFile::new().expect("a file");
             std::fs::write(&file, text).expect("it can be written");
             run("mount", &["--bind", &file.path().display().to_string(), path]);
         }
     }
 
-    /// Nothing passes any more over UDP from one port to another.
+    /// Blocks UDP from one port to another.
     ///
     /// # Panics
-    /// When there is no rule to be had.
+    /// When the rule cannot be added.
     pub fn cut(&self, from: u16, to: u16) {
         let rule = format!("add rule {TABLE} input udp sport {from} udp dport {to} drop");
         run("nft", &[&rule]);
     }
 
-    /// A firewall refuses connections to a TCP port, whatever listens there.
+    /// Makes the firewall reject connections to a TCP port, even if something listens there.
     ///
     /// # Panics
-    /// When there is no rule to be had.
+    /// When the rule cannot be added.
     pub fn refuse(&self, port: u16) {
         run(
             "nft",
@@ -69,10 +68,10 @@ impl OwnNetwork {
         );
     }
 
-    /// Everything passes again.
+    /// Removes all blocking rules.
     ///
     /// # Panics
-    /// When the rules stay.
+    /// When the rules cannot be removed.
     pub fn mend(&self) {
         run("nft", &[&format!("flush chain {TABLE} input")]);
     }
@@ -80,7 +79,7 @@ impl OwnNetwork {
 
 fn run(program: &str, arguments: &[&str]) {
     let mut command = Command::new(program);
-    // Programs of administrators are not where everybody looks for programs.
+    // Administration programs are not in every user's PATH.
     let path = std::env::var("PATH").unwrap_or_default();
     command
         .args(arguments)

@@ -1,7 +1,7 @@
-//! Port numbers for clusters that run side by side, of one test or of many.
+//! Allocates ports for concurrent clusters, within one test or across tests.
 //!
-//! Invariant: the ports of a cluster stay its own while some of its nodes are down. A guard socket on a port that no
-//! node uses stands for each thousand of them, and goes with the process that holds it.
+//! Invariant: a cluster keeps its ports while some of its nodes are down. A guard socket on an otherwise unused port reserves
+//! each block of 1,000 ports, and is released when its process exits.
 
 use std::net::{TcpListener, UdpSocket};
 use std::thread;
@@ -11,13 +11,13 @@ use super::limits::{LOOK_EVERY, PATIENCE};
 
 /// Ports of a node begin at a multiple of this.
 const STEP: u16 = 1_000;
-/// Where the first node's ports may begin: above those of system services, below those that the system gives to clients.
+/// The lowest base port. Node ports lie above those of system services and below the ephemeral range.
 const FIRST: u16 = 3 * STEP;
 const LAST: u16 = 31 * STEP;
-/// No service has it.
+/// The offset of the guard port, which no service uses.
 const GUARD: u16 = 899;
 const QUIC: u16 = 900;
-/// What a node may take over TCP.
+/// The TCP port offsets that a node may use.
 const TCP: [u16; 15] = [24, 25, 53, 80, 90, 91, 110, 143, 190, 389, 443, 465, 587, 993, 995];
 
 /// A base port with the ports of `nodes` nodes, held until dropped.
@@ -27,10 +27,10 @@ pub(super) struct Ports {
 }
 
 impl Ports {
-    /// Waits until some are free.
+    /// Reserves ports, waiting until enough are free.
     ///
     /// # Panics
-    /// When none are in the end.
+    /// On a timeout.
     pub(super) fn take(nodes: u16) -> Self {
         let deadline = Instant::now() + PATIENCE;
         loop {

@@ -1,8 +1,8 @@
-//! The programs that clusters run: `holdfast` and `holdfast-node`, in one directory. Those under test are beside the test's own
-//! executable.
+//! The programs that clusters run: `holdfast` and `holdfast-node`, in one directory. The ones under test are beside the test's
+//! own executable.
 //!
-//! Invariant: the ones under test are never older than their sources. The whole suite builds them before it runs; where they are
-//! missing or stale, since only some crates were built, cargo builds them here.
+//! Invariant: the programs under test are never older than their sources. A full suite run builds them first. If they are missing
+//! or stale because only some crates were built, this module runs cargo to build them.
 
 use std::ffi::OsString;
 use std::fs;
@@ -19,7 +19,7 @@ pub struct Programs {
 }
 
 impl Programs {
-    /// Those of the release that is in a directory.
+    /// Returns the programs of the release in `dir`.
     #[must_use]
     pub fn of(dir: &Path) -> Self {
         Self {
@@ -28,7 +28,7 @@ impl Programs {
         }
     }
 
-    /// Those under test; builds them first where it has to, once in a process.
+    /// Returns the programs under test. Builds them first if necessary, once per process.
     ///
     /// # Panics
     /// When they cannot be built.
@@ -46,10 +46,10 @@ impl Programs {
     }
 }
 
-/// The directory that those under test are in.
+/// Returns the directory of the programs under test.
 ///
 /// # Panics
-/// When they are not there and cannot be built.
+/// When they are missing and cannot be built.
 #[must_use]
 pub fn directory() -> PathBuf {
     let dir = Programs::get().tool.parent();
@@ -66,14 +66,13 @@ fn own_dir() -> PathBuf {
     }
 }
 
-/// Whether the program is there, and is as new as each source file that went into it, by the list that cargo keeps
-/// beside it.
+/// Whether the program exists and is at least as new as each source file in cargo's dependency list beside it.
 fn is_fresh(program: &Path) -> bool {
     let modified = |path: &Path| fs::metadata(path)?.modified();
     let (Ok(built), Ok(list)) = (modified(program), fs::read_to_string(program.with_extension("d"))) else {
         return false;
     };
-    // A list as make reads it: the program, a colon, and the sources, in whose names a backslash hides a space.
+    // The list is in make syntax: the program, a colon, and the sources. A backslash escapes a space in a name.
     let Some((_, sources)) = list.split_once(": ") else {
         return false;
     };

@@ -1,4 +1,4 @@
-//! The operator's tool on a cluster: what it says, and waiting until it says what is wanted.
+//! Runs the operator's tool on a cluster, and waits until it reports a given state.
 
 use std::io::Write;
 use std::path::Path;
@@ -13,14 +13,14 @@ use super::cluster::{Cluster, wait_for};
 use super::limits::{LOOK_EVERY, QUEUE_LOOKS, QUEUED_WITHIN};
 use super::programs::Programs;
 
-/// Replicas of a group, where there are shelves for them.
+/// Replicas of a group, if there are enough shelves.
 const VOTERS: usize = 3;
 
 impl Cluster {
     /// Waits until every group has a leader.
     ///
     /// # Panics
-    /// When some has none in the end.
+    /// On a timeout.
     pub fn wait_until_led(&self) {
         wait_for("every group has a leader", || {
             let (status, _) = self.status();
@@ -29,11 +29,11 @@ impl Cluster {
         });
     }
 
-    /// Waits until `holdfast status` ends with this code, and returns what it says then: one slow call into a disk keeps a
-    /// shelf from leading for a minute, and that is not all in order.
+    /// Waits until `holdfast status` exits with this code, and returns its output. Waiting is necessary because one slow disk
+    /// call bars a shelf from leading for a minute, which the status reports as a problem.
     ///
     /// # Panics
-    /// When it does not come to that.
+    /// On a timeout.
     pub fn wait_for_status(&self, code: i32) -> Value {
         wait_for(&format!("holdfast status ends with {code}"), || {
             let (status, ended) = self.status();
@@ -41,10 +41,10 @@ impl Cluster {
         })
     }
 
-    /// Waits until a shelf is in one of these states, as the operator's tool says, and returns what that says of it.
+    /// Waits until the operator's tool reports one of these states for a shelf, and returns the shelf's entry.
     ///
     /// # Panics
-    /// When it does not come to that.
+    /// On a timeout.
     pub fn wait_for_shelf(&self, node: u16, shelf: u16, states: &[&str]) -> Value {
         wait_for(&format!("shelf {shelf} of n{node} is {}", states.join(" or ")), || {
             let (status, _) = self.status();
@@ -53,10 +53,10 @@ impl Cluster {
         })
     }
 
-    /// Waits until every group has all its replicas, and each of them runs and has its vote for good.
+    /// Waits until every group has all its replicas, and each is running and a permanent voter.
     ///
     /// # Panics
-    /// When one lacks some in the end.
+    /// On a timeout.
     pub fn wait_until_whole(&self) {
         let runs = |replica: &Value| ["leader", "follower"].contains(&replica["state"].as_str().unwrap_or_default());
         let is_whole = |group: &Value| {
@@ -72,11 +72,10 @@ impl Cluster {
         });
     }
 
-    /// Has all that a shelf holds read from its disk, and waits for the end of it: what is damaged is replaced by then, one
-    /// by one or all of it.
+    /// Scrubs a shelf and waits until that is done. Damaged data has then been replaced, individually or as a whole.
     ///
     /// # Panics
-    /// When it does not come to an end.
+    /// When the scrub does not finish.
     pub fn wait_until_scrubbed(&self, node: u16, shelf: u16) {
         let name = format!("n{node}/shelf{shelf}");
         let scrubbed_ms = || {
@@ -86,16 +85,16 @@ impl Cluster {
         };
         let before = scrubbed_ms();
         wait_for(&format!("{name} is read"), || {
-            // A shelf that fails for what is read begins anew, and is to be asked again.
+            // A shelf that fails on the data that it reads starts over, so the scrub must be requested again.
             let _refused_meanwhile = self.tool(&["shelf", "scrub", &name]);
             (scrubbed_ms() > before).then_some(())
         });
     }
 
-    /// What the operator's tool tells in JSON. A node that is busy may take longer than the tool waits, so it is asked again.
+    /// Returns the JSON output of the operator's tool. Retries, because a busy node may exceed the tool's timeout.
     ///
     /// # Panics
-    /// When it tells nothing in the end.
+    /// When all retries fail.
     #[must_use]
     pub fn told(&self, arguments: &[&str]) -> Value {
         let ask = || {
@@ -106,10 +105,10 @@ impl Cluster {
         patiently(|_: &String| true, ask).unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// Kinds of the events that the operator's tool tells with these arguments, in their order.
+    /// Returns the kinds of the events that the operator's tool lists with these arguments, in order.
     ///
     /// # Panics
-    /// When it does not.
+    /// When the tool fails.
     #[must_use]
     pub fn events(&self, of: &[&str]) -> Vec<String> {
         let events = self.told(&[&["events"], of].concat());
@@ -119,11 +118,11 @@ impl Cluster {
             .collect()
     }
 
-    /// Waits until events of these kinds are told, in their order, whatever else is among them: what happens on a machine
-    /// that is busy is up to it, and a node hears of an event a moment after it was told.
+    /// Waits until events of these kinds are listed in this order, ignoring others. A busy machine may cause additional events,
+    /// and a node learns of an event shortly after it was reported.
     ///
     /// # Panics
-    /// When they are not.
+    /// On a timeout.
     pub fn wait_for_events(&self, of: &[&str], wanted: &[&str]) {
         wait_for(&format!("{wanted:?} of {of:?}"), || {
             let events = self.events(of);
@@ -132,11 +131,11 @@ impl Cluster {
         });
     }
 
-    /// Waits until `holdfast upgrade status` tells of every node that its program knows levels up to `knows`, and returns what it
-    /// tells.
+    /// Waits until `holdfast upgrade status` reports that every node's program knows levels up to `knows`, and returns its
+    /// output.
     ///
     /// # Panics
-    /// When it does not come to that.
+    /// On a timeout.
     pub fn wait_for_levels(&self, knows: u64) -> Value {
         wait_for(&format!("every program knows level {knows}"), || {
             let status = self.told(&["upgrade", "status"]);
@@ -145,11 +144,11 @@ impl Cluster {
         })
     }
 
-    /// Brings the cluster to the highest level that all its nodes know, as an administrator does, and returns that level. While
-    /// something is not in order the tool refuses, and is asked again.
+    /// Raises the cluster to the highest level that all its nodes know, as an administrator does, and returns that level. Retries
+    /// while the tool refuses because the cluster is unhealthy.
     ///
     /// # Panics
-    /// When it refuses in the end.
+    /// When the tool still refuses at the timeout.
     pub fn finish_upgrade(&self) -> u64 {
         let finish = || {
             let ended = self.tool(&["upgrade", "finish"]);
@@ -162,10 +161,10 @@ impl Cluster {
         self.told(&["upgrade", "status"])["level"].as_u64().expect("a number")
     }
 
-    /// What waits for people whose groups are out of reach.
+    /// Returns the mail that is queued for recipients whose groups are unreachable.
     ///
     /// # Panics
-    /// When the operator's tool does not tell.
+    /// When the operator's tool fails.
     #[must_use]
     pub fn queued(&self) -> Vec<Value> {
         match self.told(&["queue"]) {
@@ -174,10 +173,10 @@ impl Cluster {
         }
     }
 
-    /// Waits until nothing of the kind waits any more.
+    /// Waits until no mail is queued for such recipients.
     ///
     /// # Panics
-    /// When something does in the end.
+    /// On a timeout.
     pub fn wait_until_delivered(&self) {
         let deadline = Instant::now() + QUEUED_WITHIN;
         let mut looks = 0;
@@ -198,7 +197,7 @@ impl Cluster {
         self.tool_command().args(arguments).output().expect("the tool runs")
     }
 
-    /// The same, with a line to read.
+    /// Like [`Self::tool`], with a line on standard input.
     ///
     /// # Panics
     /// When it cannot be run.
@@ -217,8 +216,8 @@ impl Cluster {
         tool.wait_with_output().expect("the tool ends")
     }
 
-    /// Runs the operator's tool on a terminal until the returned process is ended; what the terminal gets is written to
-    /// `shown` as it comes.
+    /// Runs the operator's tool on a terminal until the caller ends the returned process. The terminal output is streamed to
+    /// `shown`.
     ///
     /// # Panics
     /// When it cannot be started.

@@ -1,7 +1,7 @@
-//! Kills a node in each commit that one message takes: when it is queued, claimed and settled, and when its notice is placed.
+//! Kills a node during each commit that one message needs: when it is queued, claimed and settled, and when its bounce is stored.
 //!
-//! The message has two recipients, and the far side refuses one. strace kills the node as its shelf begins the first sync, for the
-//! next message the second one, and so on, until a message needs fewer syncs than that.
+//! The message has two recipients, and the remote server rejects one. strace kills the node when its shelf begins the first sync,
+//! for the next message at the second sync, and so on, until a message needs fewer syncs than that.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -45,7 +45,7 @@ impl Trap {
         Self { strace, calls, sync }
     }
 
-    /// Ends strace, and returns whether it has killed the node.
+    /// Stops strace, and returns whether it killed the node.
     fn has_sprung(mut self) -> bool {
         let pid = Pid::from_raw(self.strace.id().try_into().expect("a pid"));
         kill(pid, Signal::SIGTERM).expect("nobody has waited for it");
@@ -57,7 +57,7 @@ impl Trap {
 }
 
 impl Run {
-    /// See the module.
+    /// Kills `node` at each successive sync, with a new message each time.
     pub(super) fn kill_in_each_commit(&mut self, node: u16) -> Result<(), String> {
         let other = node % SHAPE.nodes + 1;
         let mut inbox = Imap::log_in(self.cluster.port(other, 143), AUTHOR, "demo").expect("it logs in");
@@ -92,14 +92,14 @@ impl Run {
         Ok(())
     }
 
-    /// As a mail program does: without a `250` it sends again, and comes to another node.
+    /// Submits as a mail client does: without a `250`, it retries at another node.
     fn submit(&mut self, node: u16, other: u16) {
         let to = ["x@far.example".to_owned(), format!("{UNKNOWN}far.example")];
         let send = |node| {
             let mut smtp = Smtp::connect(self.cluster.port(node, 587), Dialect::Smtp)?;
             smtp.log_in(PLAIN)?;
             smtp.deliver(AUTHOR, &to, message(self.sent).as_bytes()).remove(0)?;
-            // The message is taken, whatever becomes of this.
+            // The message is accepted, whether or not QUIT succeeds.
             drop(smtp.quit());
             Ok::<_, Trouble>(())
         };
@@ -114,7 +114,7 @@ impl Run {
     }
 }
 
-/// Waits until something holds, or patience ends. The checks that follow tell which.
+/// Waits until a condition holds or the timeout expires. The checks that follow reveal which.
 fn await_that(mut holds: impl FnMut() -> bool) {
     let _ = patiently(|()| true, || holds().then_some(()).ok_or(()));
 }

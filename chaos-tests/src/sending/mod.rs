@@ -1,10 +1,10 @@
-//! Mail leaves a real cluster while the node that sends it is struck (DESIGN D28).
+//! Tests outbound mail from a real cluster while faults hit the sending node (DESIGN D28).
 //!
-//! In each round one node takes a burst of mail for another site. The far side holds back its `250`, so that some messages are in
-//! flight and the others wait under claims. Then the node is struck. Every message has to arrive, and only those in flight may
-//! arrive twice.
+//! In each round one node accepts a burst of mail for another site. The remote server delays its `250`, so that some messages are
+//! in flight and the others wait under claims. Then the fault is injected. Every message must arrive, and only those in flight
+//! may arrive twice.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
 mod commits;
 mod receiver;
@@ -31,28 +31,28 @@ const BURST: u64 = 40;
 /// What happens to the node that sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Harm {
-    /// It is killed right before the far side's 250, and started again.
+    /// It is killed right before the remote server's 250, and restarted.
     KillBefore,
-    /// It is killed right after the far side's 250, and started again.
+    /// It is killed right after the remote server's 250, and restarted.
     KillAfter,
-    /// It is killed, and stays away until the others have sent its mail.
+    /// It is killed, and stays down until the others have sent its mail.
     Loss,
-    /// It stands still until the others have sent its mail, and then goes on as if it still led and held its claims.
+    /// It is frozen until the others have sent its mail, and then resumes as if it still led and held its claims.
     Freeze,
-    /// It is told to stop, and stays away. Nothing may arrive twice.
+    /// It is stopped cleanly, and stays down. Nothing may arrive twice.
     Stop,
-    /// It is killed in each commit that a message and its notice take, and started again. This needs strace.
+    /// It is killed during each commit that a message and its bounce need, and restarted. This needs strace.
     EachCommit,
 }
 
-/// What a run has seen.
+/// The results of a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Report {
     /// Messages that were accepted. All have arrived.
     pub sent: u64,
-    /// Strikes.
+    /// Injected faults.
     pub strikes: usize,
-    /// Messages that were in flight at a strike.
+    /// Messages that were in flight during a fault.
     pub in_flight: usize,
     /// Those of them that arrived twice.
     pub doubled: usize,
@@ -73,13 +73,13 @@ impl fmt::Display for Report {
     }
 }
 
-/// One round for each harm. The nodes take turns.
+/// Runs one round for each fault. The nodes take turns.
 ///
 /// # Errors
-/// Says what is lost or doubled.
+/// Describes the lost or duplicated messages.
 ///
 /// # Panics
-/// When the cluster does not start, or takes no mail.
+/// When the cluster does not start, or accepts no mail.
 pub fn run(harms: &[Harm]) -> Result<Report, String> {
     let receiver = Receiver::start().expect("a port is free");
     let cluster = relaying_to(SHAPE, receiver.port);
@@ -105,7 +105,7 @@ pub fn run(harms: &[Harm]) -> Result<Report, String> {
     }))
 }
 
-/// A cluster whose mail for other sites goes to this port of loopback.
+/// Starts a cluster that relays outbound mail to this loopback port.
 ///
 /// # Panics
 /// When it does not start.
@@ -118,7 +118,7 @@ pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
     cluster
 }
 
-/// Writes into the cluster file that mail for other sites goes to this port of loopback.
+/// Configures the cluster file to relay outbound mail to this loopback port.
 ///
 /// # Panics
 /// When the file cannot be changed.
@@ -131,10 +131,10 @@ pub fn relay_to(cluster: &Cluster, port: u16) {
     fs::write(cluster.file(), text + &outbound).expect("it can be written");
 }
 
-/// Hands a node the message with this number, for another site.
+/// Submits the outbound message with this number to a node.
 ///
 /// # Panics
-/// When it is not taken.
+/// When it is not accepted.
 pub fn send(cluster: &Cluster, node: u16, number: u64) {
     let to = [format!("x@far{}.example", number % 7)];
     let send = || {
@@ -189,7 +189,7 @@ impl Run {
         }
         let sent = self.sent;
         self.receiver.wait_until(|state| state.arrivals.len() as u64 == sent);
-        // One look is enough, since nothing joins the queue. Each waits long for a frozen node.
+        // One empty result is enough, since nothing is added to the queue. Each poll waits a long time for a frozen node.
         let look = || match self.cluster.queued().len() {
             0 => Ok(()),
             left => Err(format!("{left} messages stay in the queue")),
@@ -213,7 +213,8 @@ impl Run {
         self.sent += BURST;
     }
 
-    /// All rounds so far: a late double shows in the next one. The last `single` messages must not come twice at all.
+    /// Checks all rounds so far, so that a late duplicate is caught in the next round. The last `single` messages must not arrive
+    /// twice at all.
     fn check(&self, single: u64) -> Result<(), String> {
         self.receiver.with(|state| {
             for number in 0..self.sent {

@@ -1,4 +1,4 @@
-//! The far side: an SMTP server on loopback that counts what it gets, and can hold back its `250`.
+//! The remote server: a loopback SMTP server that counts the messages that it receives, and can delay its `250`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead, BufReader, Write};
@@ -10,10 +10,10 @@ use crate::process::limits::PATIENCE;
 
 /// The field that has the number of a message.
 pub(super) const NUMBER_FIELD: &str = "Subject: number ";
-/// How the address of a recipient begins that is refused.
+/// Recipients with this prefix are rejected.
 pub(super) const UNKNOWN: &str = "nobody@";
 
-/// It listens until the process ends.
+/// The mock remote server. It listens until the process ends.
 pub struct Receiver {
     /// Where it listens.
     pub port: u16,
@@ -26,10 +26,10 @@ struct Shared {
     changed: Condvar,
 }
 
-/// What it has seen.
+/// What the receiver has seen.
 #[derive(Default)]
 pub(super) struct State {
-    /// How often each message has come.
+    /// How often each message has arrived.
     pub(super) arrivals: BTreeMap<u64, u32>,
     /// The messages that came over a suspect connection.
     pub(super) in_flight: BTreeSet<u64>,
@@ -41,7 +41,7 @@ pub(super) struct State {
     pub(super) held: usize,
     /// Connections so far.
     pub(super) connections: u64,
-    /// Connections with a lower number than this may belong to a node that is struck.
+    /// Connections with a lower number than this may belong to the failed node.
     pub(super) suspect_below: u64,
 }
 
@@ -49,7 +49,7 @@ impl Receiver {
     /// Begins to listen.
     ///
     /// # Errors
-    /// When there is no port.
+    /// When no port can be bound.
     pub fn start() -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let receiver = Self {
@@ -67,12 +67,12 @@ impl Receiver {
         Ok(receiver)
     }
 
-    /// Puts off all recipients from now on, or no longer.
+    /// Sets whether all recipients are deferred.
     pub fn defer(&self, is_deferring: bool) {
         self.with(|state| state.is_deferring = is_deferring);
     }
 
-    /// Waits for the message with this number. Returns the number of each one that has come, and how often it has.
+    /// Waits for the message with this number. Returns the number and arrival count of each message received.
     #[must_use]
     pub fn arrivals_with(&self, number: u64) -> Vec<(u64, u32)> {
         self.wait_until(|state| state.arrivals.contains_key(&number));
@@ -83,7 +83,7 @@ impl Receiver {
         self.shared.with(change)
     }
 
-    /// Returns whether it came true in time.
+    /// Returns whether the condition became true before the timeout.
     pub(super) fn wait_until(&self, holds: impl Fn(&State) -> bool) -> bool {
         self.shared.wait_until(holds)
     }
@@ -147,7 +147,7 @@ impl Shared {
     }
 }
 
-/// The number of a message that comes whole.
+/// Reads a complete message and returns its number.
 fn read_message(lines: &mut impl Iterator<Item = io::Result<String>>) -> io::Result<u64> {
     let mut number = None;
     loop {

@@ -1,5 +1,4 @@
-//! Load: on every node some clients append and read, one thing after the other, and tell the oracle what they were
-//! told.
+//! The load: on every node, some clients append and read sequentially, and report each result to the oracle.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -15,7 +14,7 @@ use super::world::World;
 
 /// Clients on each node.
 const CLIENTS: usize = 3;
-/// Time for one request.
+/// Timeout for one request.
 const WITHIN: Duration = Duration::from_secs(6);
 /// How long a group gets no writes.
 const LULL: Duration = Duration::from_secs(8);
@@ -32,7 +31,7 @@ pub fn start(world: &Arc<World>) -> Load {
     start_as(world, |_| true)
 }
 
-/// The same, but each group gets only reads for a quarter of the time. So faults also meet groups that rest.
+/// Like [`Self::start`], but each group gets only reads for a quarter of the time, so that faults also hit idle groups.
 #[must_use]
 pub fn start_with_lulls(world: &Arc<World>) -> Load {
     start_as(world, |group| {
@@ -64,7 +63,7 @@ fn start_as(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
 }
 
 impl Load {
-    /// Lets every client finish what it is at.
+    /// Stops the clients once each has finished its current request.
     pub async fn stop(self) {
         self.stop.store(true, Ordering::Relaxed);
         while self.running.load(Ordering::Relaxed) > 0 {
@@ -90,7 +89,7 @@ async fn step(world: &Arc<World>, node: usize, takes_writes: fn(GroupId) -> bool
     match outcome {
         Ok(position) if same_start => world.oracle.acknowledged(value, position),
         Err(ProposeError::NotDone { .. }) if same_start => world.oracle.not_done(value),
-        // A client of a node that died in between was told nothing.
+        // If the node died meanwhile, its client got no answer.
         _ => world.oracle.unknown(value),
     }
 }
@@ -105,7 +104,7 @@ pub fn body(value: u64) -> Vec<u8> {
 /// Appends one value; returns its position in the list.
 ///
 /// # Errors
-/// What the proposal came to.
+/// The proposal's error.
 pub async fn append(
     replicator: &Replicator<SimTypes>,
     group: GroupId,
@@ -125,7 +124,7 @@ pub async fn append(
 /// Has a group apply a command of [`journal::append`]; returns the position of the value in its list.
 ///
 /// # Errors
-/// What the proposal came to.
+/// The proposal's error.
 pub(super) async fn propose(
     replicator: &Replicator<SimTypes>,
     group: GroupId,
@@ -135,7 +134,7 @@ pub(super) async fn propose(
     Ok(journal::position(&applied.reply))
 }
 
-/// A linearizable read. Tells the oracle what it should and what it does show.
+/// Performs a linearizable read, and gives the oracle the expected and the actual result.
 async fn read(world: &Arc<World>, node: usize, replicator: &Replicator<SimTypes>, group: GroupId, key: u8) {
     let journal = world.journal(&world.machines[node]);
     let promised = world.oracle.promised(group, key);

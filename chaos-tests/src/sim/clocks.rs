@@ -1,5 +1,5 @@
-//! Wrong clocks, one at a time, so that the median is right: whoever has one must not lead, and log time must not show it
-//! (DESIGN D5).
+//! Skews one clock at a time, so that the median stays correct. A node with a wrong clock must not lead, and log time must not
+//! reflect the skew (DESIGN D5).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,14 +11,14 @@ use shelf::Crash;
 use super::oracle::Violation;
 use super::world::{Machine, World};
 
-/// Off by so much at least.
+/// The minimum skew.
 const WRONG_MS: i64 = 6_000;
-/// As long as a clock is wrong by less, it is followed; by more, it has jumped.
+/// A smaller skew is followed. A larger one counts as a clock jump.
 const HOUR_MS: i64 = 3_600_000;
-/// In so long a group that is led from a wrong clock is handed over.
+/// Time within which a leader with a wrong clock must hand over its group.
 const SEEN_TO: Duration = Duration::from_secs(3);
 
-/// Sets clocks wrong for `duration`.
+/// Skews clocks for `duration`.
 ///
 /// # Errors
 /// When a node with a wrong clock leads.
@@ -40,7 +40,7 @@ pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'s
             world.start(machine).await?;
         }
         simulation::sleep(SEEN_TO).await;
-        // A clock that jumps while the node runs is not believed, so the node's time is right.
+        // A running node ignores a clock jump, so its time stays correct.
         let is_off = skew_ms < HOUR_MS || restarts;
         if is_off {
             must_not_lead(machine)?;

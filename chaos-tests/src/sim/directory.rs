@@ -1,6 +1,6 @@
-//! The directory of a simulated cluster: the product's state machine, with its commands and refusals, on one replica in memory.
+//! The directory of a simulated cluster: the product's state machine, with its commands and rejections, on one in-memory replica.
 //!
-//! The simulator has no system group. So every machine reads the latest rows at once, and no fault reaches them.
+//! The simulator has no system group. Every machine therefore reads the latest rows at once, and faults do not affect them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -20,7 +20,7 @@ use replication::testing::{MemoryGroups, MemoryReplica};
 use super::levels::Levels;
 use super::world::{World, lock, wall_ms};
 
-/// A founding has to name a replica of the system group. That one is on no machine, and [`Rows`] leaves it out.
+/// A bootstrap must name a replica of the system group. This one is on no machine, and [`Rows`] omits it.
 const NOWHERE: (ReplicaId, ReplicaPlace) = (
     ReplicaId(10_000),
     ReplicaPlace {
@@ -29,18 +29,18 @@ const NOWHERE: (ReplicaId, ReplicaPlace) = (
     },
 );
 
-/// See the module.
+/// The simulated cluster's directory.
 pub struct Directory {
     system_group: Arc<MemoryGroups<DirectoryMachine>>,
     rows: Mutex<Arc<Rows>>,
     successions: AtomicUsize,
-    /// Whether intact replicas move. They do while faults go on, and stand still while the oracle looks at them.
+    /// Whether intact replicas move. They move while faults are injected, but not while the oracle inspects them.
     pub(super) moves_intact: AtomicBool,
     /// Levels of the cluster and the groups. They go one beyond those that the product's directory knows.
     pub levels: Levels,
 }
 
-/// What the directory says at one moment.
+/// A snapshot of the directory.
 pub(super) struct Rows {
     pub(super) topology: Topology,
     pub(super) nodes: BTreeSet<NodeId>,
@@ -123,7 +123,7 @@ fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
 }
 
 impl Directory {
-    /// As the groups are founded.
+    /// Creates the directory for the groups as they are bootstrapped.
     pub(super) fn of(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
         let mut replica = MemoryReplica::new(GroupId::SYSTEM);
         (replica.level, replica.now_ms) = (Level::KNOWN, wall_ms());
@@ -147,7 +147,7 @@ impl Directory {
     /// Applies a command.
     ///
     /// # Errors
-    /// Why the directory refuses it.
+    /// The directory's reason for rejecting it.
     pub(super) fn change(&self, command: impl Into<DirectoryCommand>) -> Result<(), Rejection> {
         // No two entries have the same time, so there is one last loss.
         self.system_group.replica(GroupId::SYSTEM, |replica| {
@@ -161,14 +161,14 @@ impl Directory {
         Ok(())
     }
 
-    /// Applies a command that was decided on the latest rows. Panics if the directory refuses it.
+    /// Applies a command that was decided on the latest rows. Panics if the directory rejects it.
     #[track_caller]
     pub(super) fn enter(&self, command: impl Into<DirectoryCommand>) {
         let command = command.into();
         assert_eq!(self.change(command.clone()), Ok(()), "{command:?}");
     }
 
-    /// Gives replicas up: all of them, or none if a group needs one.
+    /// Gives up all of these replicas, or none if a group needs one of them.
     pub(super) fn give_up(&self, replicas: impl IntoIterator<Item = ReplicaId>) -> Result<(), Rejection> {
         self.change(RetireReplicas {
             replicas: replicas.into_iter().collect(),
@@ -176,7 +176,7 @@ impl Directory {
         })
     }
 
-    /// A replica has come to a stage, unless it was given up meanwhile.
+    /// Records that a replica has reached a stage, unless it was given up meanwhile.
     pub(super) fn advance(&self, replica: ReplicaId, stage: Stage) {
         let rows = self.rows();
         let Some(row) = rows.live().find(|row| row.replica == replica && row.stage < stage) else {
@@ -188,19 +188,19 @@ impl Directory {
         }
     }
 
-    /// How many successors have taken a place.
+    /// Returns how many successors have replaced another replica.
     #[must_use]
     pub fn successions(&self) -> usize {
         self.successions.load(Ordering::Relaxed)
     }
 
-    /// Whether every group has all its replicas, and none is on its way.
+    /// Whether every group has all its replicas, and none is being moved.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.rows().groups.iter().all(|(group, rows)| is_whole(rows, *group))
     }
 
-    /// What is on its way, and whose place is vacant.
+    /// Returns the replicas that are being moved, and those that still lack a replacement.
     pub(super) fn in_motion(&self) -> Vec<Assignment> {
         let all = self.rows();
         let vacant = all.groups.iter().flat_map(|(group, rows)| vacancies(rows, *group));
@@ -208,20 +208,20 @@ impl Directory {
         vacant.chain(on_its_way.copied()).collect()
     }
 
-    /// The groups that take requests.
+    /// Returns the groups that accept requests.
     pub(super) fn open_groups(&self) -> Vec<GroupId> {
         let rows = self.rows();
         let (groups, forming) = (rows.groups.keys(), &rows.topology.seats.forming);
         groups.filter(|group| !forming.contains(group)).copied().collect()
     }
 
-    /// Lets intact replicas move, or stops that. Cancels every drain.
+    /// Enables or disables moves of intact replicas. Cancels every drain.
     pub(super) fn let_intact_move(&self, may_move: bool) {
         self.moves_intact.store(may_move, Ordering::Relaxed);
         self.drain_only(None);
     }
 
-    /// Drains a shelf of `group`, in place of the last one. Returns whether the group has another shelf to move to.
+    /// Drains a shelf of `group`, replacing the previous drain. Returns whether the group has another shelf to move to.
     pub(super) fn drain(&self, world: &World, group: GroupId) -> bool {
         let rows = self.rows();
         let members: Vec<_> = wanted_members(&rows.replicas, group).into_values().collect();

@@ -1,17 +1,17 @@
-//! Disks that fail calls, misread, or have no room, and what mends them: whoever starts their node again.
+//! Disks that fail calls, misread, or are full. Restarting their node repairs them.
 //!
-//! Invariant: nothing of this changes what is durable. What is damaged for good is up to [`super::forget`] and
-//! [`super::rules`], which see to it that a majority stays good.
+//! Invariant: these faults do not change durable data. Permanent damage is left to [`super::forget`] and [`super::rules`], which
+//! ensure that a majority stays intact.
 
 use shelf::{ErrorClass, MemFaults};
 
 use super::nemesis;
 use super::world::{Machine, Running, World};
 
-/// Reads that go wrong in a row, at most; some of them are more than a shelf tries.
+/// Maximum consecutive bad reads. Some counts exceed the number of a shelf's retries.
 const MISREADS_MAX: u64 = 12;
 
-/// Spoils one disk of a machine, and says how.
+/// Injects a fault into one disk of a machine, and returns the fault's name.
 pub(super) fn spoil(world: &World, machine: &Machine) -> &'static str {
     let (_, disk) = world.pick(&machine.disks);
     let mut faults = disk.faults();
@@ -42,8 +42,7 @@ pub(super) fn spoil(world: &World, machine: &Machine) -> &'static str {
     what
 }
 
-/// Ends what runs of a machine of which a shelf has failed, as far as that is not over: a shelf is opened again with its node
-/// here.
+/// Stops a machine that is still running with a failed shelf. In the simulator, a shelf reopens only when its node restarts.
 pub(super) fn end_failed(world: &World, machine: &Machine) {
     let has_failed = |running: Running| running.shelves.values().any(|shelf| shelf.failure().is_some());
     if machine.running().is_some_and(has_failed) {
@@ -51,7 +50,7 @@ pub(super) fn end_failed(world: &World, machine: &Machine) {
     }
 }
 
-/// Mends the disks of a machine, but for those that hang or lie.
+/// Clears the faults of a machine's disks, except hangs and lies.
 pub(super) fn mend(machine: &Machine) {
     for (_, disk) in &machine.disks {
         let faults = disk.faults();

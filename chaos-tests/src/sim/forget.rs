@@ -1,9 +1,9 @@
-//! The fault that the others must notice: a disk comes back without the end of what it had synced, and nothing on its own
-//! machine says so (DESIGN D10).
+//! A fault that only the other nodes can detect: a disk comes back without the tail of its synced data, and nothing on its own
+//! machine shows that (DESIGN D10).
 //!
-//! It strikes while the other nodes are up, since they remember in memory what they saw. Around it things are so that
-//! going on as before would lose what was acknowledged: one of the others missed it, and the one that did not may be cut
-//! off right after.
+//! It is injected while the other nodes are up, since they remember what they saw only in memory. The scenario is arranged so
+//! that ignoring the fault would lose acknowledged data: one of the other nodes missed that data, and the one that has it may be
+//! partitioned right afterwards.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,20 +18,20 @@ use super::nemesis;
 use super::oracle::Violation;
 use super::world::{CLOSED_WITHIN, Machine, World};
 
-/// After so long without faults, what was synced is acknowledged, and whom it was acknowledged to knows. That a leader has synced an
-/// entry itself the others hear a moment after the client, so nothing new is asked of it in that time.
+/// After this long without faults, synced entries are acknowledged and the acknowledgements have arrived. The other nodes learn
+/// that a leader has synced an entry shortly after the client does, so the leader gets no new requests during this time.
 const KNOWN: Duration = Duration::from_secs(1);
-/// Synced batches that are lost at most.
+/// Maximum number of synced batches that are lost.
 const BATCHES_MAX: u64 = 800;
 
-/// Lets one disk forget.
+/// Makes one disk lose synced data.
 ///
 /// # Errors
-/// When a replica of it runs again although it has less than it had acknowledged.
+/// When a replica on that disk runs again although it has less than it acknowledged.
 pub async fn forget(world: &Arc<World>) -> Result<(), Violation> {
     world.network.mend();
     nemesis::set_on_all(world, |faults| *faults = MemFaults::default());
-    // A node whose clock is wrong leaves a group without a leader for a while, and then nobody sees anything.
+    // A node with a wrong clock leaves a group without a leader for a while, and then no node would observe anything.
     world.machines.iter().for_each(|machine| machine.skew(0));
     nemesis::restart_all(world).await?;
     simulation::sleep(3 * KNOWN).await;
@@ -48,7 +48,7 @@ pub async fn forget(world: &Arc<World>) -> Result<(), Violation> {
     simulation::sleep(KNOWN).await;
     world.is_left_alone.store(false, Ordering::Relaxed);
     if !world.directory.is_whole() {
-        // What another disk has forgotten has come to light meanwhile, and no group survives two of them.
+        // Another disk's loss has been detected meanwhile, and no group survives two such losses.
         return Ok(());
     }
     let batches = usize::try_from(1 + world.random(BATCHES_MAX)).unwrap_or(1);

@@ -1,5 +1,5 @@
-//! Disks that hang, one at a time: no write on them is synced any more, and nothing says so. No group may wait for such a
-//! disk, whether it leads there or not (DESIGN P4).
+//! Hangs one disk at a time: its writes are never synced, and no error is reported. No group may wait for such a disk, even if
+//! its leader is on it (DESIGN P4).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,10 +16,10 @@ const HANGS: Duration = Duration::from_secs(10);
 /// How long a group may take for a write meanwhile.
 const GOES_ON_WITHIN: Duration = Duration::from_secs(1);
 
-/// Lets every disk hang once.
+/// Hangs every disk once.
 ///
 /// # Errors
-/// When a write waits for it.
+/// When a write waits for the hanging disk.
 pub async fn hang_each(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let mut faults = BTreeMap::new();
     for (_, disk) in world.machines.iter().flat_map(|machine| &machine.disks) {

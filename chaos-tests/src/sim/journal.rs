@@ -1,10 +1,10 @@
-//! The state machine of the simulator: lists that only grow, so that order, loss and doubling all show.
+//! The simulator's state machine: append-only lists, which expose reordering, loss and duplication.
 //!
 //! | key | value |
 //! |---|---|
 //! | `j` key | the values appended under that key, each 8 bytes big-endian with the 8 bytes of its blob's index or 0 |
 //! | `b` index (big-endian) | empty: the blob of that entry is referred to |
-//! | `l` | the last values of all lists: so many as the level allows |
+//! | `l` | the last values of all lists, as many as the level allows |
 //! | `t` | log time of the last command, 8 bytes big-endian |
 //!
 //! [`NEXT`] is a level for tests. It changes one of each of the things that a level may change:
@@ -16,7 +16,7 @@
 //! | commands | 9 bytes, the key and the value | and a tenth, which is kept in the row |
 //! | limits | 7 values in row `l` | 5 |
 //!
-//! A program that does not know [`NEXT`] does as decoders of numbered fields do: it skips what it does not know.
+//! A program that does not know [`NEXT`] skips what it does not know, as decoders of numbered fields do.
 
 use std::ops::ControlFlow;
 
@@ -31,7 +31,7 @@ pub const NEXT: Level = Level(Level::KNOWN.0 + 1);
 
 /// Bytes of an item before [`NEXT`].
 const ITEM_BYTES: usize = 16;
-/// The first byte of an item from [`NEXT`] on, if its command did not say another one.
+/// The first byte of an item from [`NEXT`] on, unless its command specifies another.
 const PLAIN: u8 = 1;
 /// The last byte of a command from [`NEXT`] on.
 const MARKED: u8 = 2;
@@ -72,42 +72,42 @@ fn number(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
-/// What follows the level of a group, whatever a program knows.
+/// Behaviour that depends on the group's level, regardless of what the program knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The form of rows.
     Rows,
     /// The form of replies, which are stored, too.
     Replies,
-    /// How much there may be of something.
+    /// Size limits.
     Limits,
     /// The form of frames between nodes, which the simulator's network writes.
     Frames,
 }
 
-/// See the module.
+/// The simulator's state machine, as one program version implements it.
 #[derive(Clone, Copy, Debug)]
 pub struct Journal {
     /// The highest level that the program knows.
     pub knows: Level,
-    /// This part follows what the program knows, against the rule.
+    /// This part breaks the rule: it depends on what the program knows.
     pub wilful: Option<Part>,
 }
 
 impl Journal {
-    /// Whether a part is as from [`NEXT`] on in a group at `level`.
+    /// Whether a part uses the [`NEXT`] behaviour in a group at `level`.
     fn is_next(self, part: Part, level: Level) -> bool {
         self.knows >= NEXT && (level >= NEXT || self.wilful == Some(part))
     }
 
     /// Bytes of each item of a list.
     fn item_bytes(self, list: &[u8]) -> usize {
-        // No value is so high that its first byte is not 0.
+        // Values are small enough that their first byte is always 0.
         let is_next = self.knows >= NEXT && list.first().is_some_and(|first| *first != 0);
         ITEM_BYTES + usize::from(is_next)
     }
 
-    /// A list in the form of before [`NEXT`] or after it.
+    /// Converts a list to the format before [`NEXT`] or after it.
     fn rewritten(self, list: &[u8], is_next: bool) -> Vec<u8> {
         match (self.item_bytes(list) > ITEM_BYTES, is_next) {
             (false, true) => list
@@ -123,7 +123,7 @@ impl Journal {
         }
     }
 
-    /// What a query answers, as items.
+    /// Parses a query reply into items.
     #[must_use]
     pub fn items(self, reply: &[u8]) -> Vec<Item> {
         let item = |bytes: &[u8]| {
@@ -134,7 +134,7 @@ impl Journal {
         reply.chunks_exact(self.item_bytes(reply)).map(item).collect()
     }
 
-    /// Key, value and last byte of a command; `None` if it is none for a group at `level`.
+    /// Returns the key, value and last byte of a command, or `None` if it is invalid for a group at `level`.
     fn read(self, level: Level, payload: &[u8]) -> Option<(u8, &[u8], Option<u8>)> {
         let (key, rest) = payload.split_first()?;
         let (value, rest) = rest.split_at_checked(8)?;

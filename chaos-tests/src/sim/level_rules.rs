@@ -1,5 +1,5 @@
-//! The rules of levels, each with a course of events that shows when it is not there, as in [`rules`]. On three nodes with one
-//! group: the first ones have the newer program, the others the older one.
+//! The rules of levels, each with a scenario that fails without the rule, as in [`rules`]. The scenarios use three nodes and one
+//! group. The first nodes run the newer program, and the others the older one.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -16,28 +16,28 @@ use super::unfit::{SEEN_TO, set_unfit};
 use super::world::{Machine, World};
 use super::{HEAL, Report, Shape, client, hang, nemesis, rules};
 
-/// In so long every shelf has synced what it had been asked to.
+/// Enough time for every shelf to finish its pending syncs.
 const SYNCED: Duration = Duration::from_millis(50);
 
-/// What keeps programs of different ages from harming each other.
+/// A rule that lets different program versions coexist safely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LevelRule {
-    /// The cluster goes on to a level only when every node's program knows it.
+    /// The cluster advances to a level only when every node's program knows it.
     KnownToAll,
-    /// A group takes up a level only when most of its shelves have been marked with it.
+    /// A group adopts a level only when most of its shelves have been marked with it.
     MarkedBefore,
-    /// A leader refuses a command of a level that its group has not taken up.
+    /// A leader rejects a command of a level that its group has not adopted.
     NothingAboveGroup,
-    /// This follows the level of the group, and not what a program knows.
+    /// This part depends on the group's level, and not on what the program knows.
     Follows(Part),
-    /// A program takes nothing of a level that it does not know.
+    /// A program accepts nothing of a level that it does not know.
     NothingNewer,
-    /// A shelf says which level there may be on it, and an older program does not start there.
+    /// A shelf records the highest level that it may contain, and an older program does not start on it.
     ShelfSaysLevel,
 }
 
 impl LevelRule {
-    /// All of them.
+    /// All rules.
     pub const ALL: &[Self] = &[
         Self::KnownToAll,
         Self::MarkedBefore,
@@ -60,10 +60,10 @@ impl LevelRule {
     }
 }
 
-/// Runs the events that a rule is for.
+/// Runs the scenario of a rule.
 ///
 /// # Errors
-/// The first thing that did not hold: always, unless the rule is in force.
+/// The first violation. There is always one unless the rule is in force.
 pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Violation> {
     let shape = Shape {
         groups: 1,
@@ -97,7 +97,7 @@ pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Viol
     })
 }
 
-/// Waits for something that happens in any case.
+/// Waits for a condition that is certain to become true.
 async fn until(is_so: impl Fn() -> bool) {
     let end = simulation::elapsed() + HEAL;
     while !is_so() && simulation::elapsed() < end {
@@ -111,7 +111,7 @@ async fn write_and_compare(world: &Arc<World>) -> Result<(), Violation> {
     oracle::check_states(world, world.groups[0].group).await
 }
 
-/// Has the groups led from some machines, and not from the others.
+/// Moves the leadership of all groups to the `leading` machines.
 async fn lead_from(world: &World, leading: &[Machine]) {
     for machine in &world.machines {
         let leads = leading.iter().any(|one| one.id == machine.id);
@@ -121,7 +121,7 @@ async fn lead_from(world: &World, leading: &[Machine]) {
     simulation::sleep(SEEN_TO).await;
 }
 
-/// Somebody raises the level of the cluster, which one of the programs does not know.
+/// Tries to raise the cluster to a level that one of the programs does not know.
 fn raise(world: &World, asks: bool) {
     world.old_ones_stay.store(true, Ordering::Relaxed);
     match asks {
@@ -131,7 +131,7 @@ fn raise(world: &World, asks: bool) {
     }
 }
 
-/// Installs the older program on some machines, of which `crash` leaves something, and starts them.
+/// Downgrades some machines to the older program and restarts them. `crash` determines which data survives.
 async fn go_back(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Result<(), Violation> {
     for machine in machines {
         world.crash(machine, crash);
@@ -143,8 +143,7 @@ async fn go_back(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Resu
     Ok(())
 }
 
-/// Two of three nodes get the older program back in the moment in which the level is raised. As long as they run, the group has to
-/// take writes.
+/// Two of three nodes are downgraded just as the level is raised. While they run, the group must accept writes.
 async fn go_back_before_it_is_taken_up(world: &Arc<World>) -> Result<(), Violation> {
     let (newer, older) = world.machines.split_at(1);
     world.old_ones_stay.store(true, Ordering::Relaxed);
@@ -156,8 +155,8 @@ async fn go_back_before_it_is_taken_up(world: &Arc<World>) -> Result<(), Violati
     Ok(())
 }
 
-/// A node takes the group to be at a level that it has not taken up, as after it went on from an old copy, and encodes for that.
-/// Without the rule the leader does not hear of which level the command is.
+/// A node encodes a command for a level that its group has not adopted, as it could after continuing from an old copy. Without
+/// the rule, the leader does not learn the command's level.
 async fn take_group_for_newer(world: &World, is_in_force: bool) {
     let (group, machine) = (world.groups[0].group, &world.machines[0]);
     let Some((_, replicator)) = machine.replicator() else {
@@ -166,12 +165,12 @@ async fn take_group_for_newer(world: &World, is_in_force: bool) {
     let value = world.oracle.begin(group, 0, false);
     let command = journal::append(NEXT, 0, value);
     let level = if is_in_force { command.level } else { Level::FIRST };
-    // What becomes of it is not known to anybody.
+    // The outcome is unknown.
     let _ = client::propose(&replicator, group, Command { level, ..command }).await;
 }
 
-/// A node gets the older program back after its group has taken up the level, of which its disk has the entry in its log and nothing
-/// in its rows.
+/// A node is downgraded after its group has adopted the level. Its disk has that entry in the log, but nothing of the level in
+/// its rows.
 async fn go_back_after_it_is_taken_up(world: &Arc<World>) -> Result<(), Violation> {
     let (group, machine) = (world.groups[0].group, &world.machines[2]);
     world.directory.levels.raise_blindly();

@@ -1,10 +1,10 @@
-//! Machines whose programs know different levels, and the way of the cluster from one level to the next
-//! (`docs/developer/levels.md`). The simulator keeps what the cluster's directory has of levels, and every machine does about it
-//! what the product's nodes do (`node/src/boot/levels.rs`, `node/services/membership/src/upkeep/levels.rs`), by the same functions.
+//! Simulates machines whose programs know different levels, and the cluster's upgrade from one level to the next
+//! (`docs/developer/levels.md`). The simulator holds the directory's level state. Every machine acts on it with the same
+//! functions as the product's nodes (`node/src/boot/levels.rs`, `node/services/membership/src/upkeep/levels.rs`).
 //!
 //! Invariants
 //! - A program that is too old for one of its disks does not start.
-//! - One that is too old for the cluster ends when it hears of that, and somebody installs a newer one.
+//! - A program that is too old for the cluster exits when it learns that, and a newer one is installed.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -22,23 +22,23 @@ use super::oracle::Violation;
 use super::world::{Machine, Running, World};
 use super::{disks, nemesis};
 
-/// How long a machine waits for a group to take up a level before it looks after other things.
+/// How long a machine waits for a group to adopt a level before it continues with other work.
 const TAKEN_UP_WITHIN: Duration = Duration::from_secs(2);
 
-/// What the directory has of levels.
+/// The directory's level state.
 pub struct Levels(Mutex<Rows>);
 
 struct Rows {
     cluster: Level,
-    /// The level that somebody tries to bring the cluster to, again and again.
+    /// The level to which the administrator repeatedly tries to raise the cluster.
     wanted: Level,
-    /// All nodes, each with what its program has said to know.
+    /// All nodes, each with the highest level that its program has announced.
     nodes: BTreeMap<NodeId, Option<Level>>,
     groups: BTreeMap<GroupId, Level>,
 }
 
 impl Levels {
-    /// Of a cluster that was founded by the older program.
+    /// Creates the state of a cluster that the older program bootstrapped.
     pub(super) fn of(nodes: impl Iterator<Item = NodeId>, groups: impl Iterator<Item = GroupId>) -> Self {
         Self(Mutex::new(Rows {
             cluster: Level::KNOWN,
@@ -58,17 +58,17 @@ impl Levels {
         self.rows().cluster
     }
 
-    /// The level that a group has taken up.
+    /// Returns the level that a group has adopted.
     pub(super) fn group(&self, group: GroupId) -> Level {
         self.rows().groups.get(&group).copied().unwrap_or_default()
     }
 
-    /// Whether it is known what every program knows.
+    /// Whether every program has announced its level.
     pub(super) fn know_all(&self) -> bool {
         self.rows().nodes.values().all(Option::is_some)
     }
 
-    /// Somebody lets the cluster go on to the next level.
+    /// Raises the cluster to the next level.
     pub(super) fn raise(&self) -> Result<(), NotRaised> {
         let mut rows = self.rows();
         let to = rows.cluster.next();
@@ -79,13 +79,13 @@ impl Levels {
         Ok(())
     }
 
-    /// The same, whatever stands in the way.
+    /// Raises the level without any checks.
     pub(super) fn raise_blindly(&self) {
         let mut rows = self.rows();
         rows.cluster = rows.cluster.next();
     }
 
-    /// A program says what it knows, and the highest level that its shelves say. Returns the level of the cluster.
+    /// Records the highest level that a program knows, and the highest that its shelves record. Returns the cluster's level.
     fn announce(&self, node: NodeId, knows: Level, seen: Level) -> Level {
         let mut rows = self.rows();
         rows.nodes.insert(node, Some(knows));
@@ -112,7 +112,8 @@ pub(super) fn mix(world: &World) {
     }
 }
 
-/// Has the directory know the program of a machine, and the program the level of the cluster. Returns whether it goes on.
+/// Announces a machine's program to the directory, and the cluster's level to the program. Returns whether the program keeps
+/// running.
 pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> bool {
     let Running { replicator, shelves } = running;
     if world.network.reaches_most(machine.id, world.members().count()) {
@@ -133,7 +134,7 @@ pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> b
     false
 }
 
-/// Has a group that is led from a machine take up the next level, if the cluster is at a higher one.
+/// Makes a group that this machine leads adopt the next level, if the cluster is at a higher one.
 pub(super) async fn take_up(world: &World, replicator: &Replicator<SimTypes>, group: GroupId) {
     let levels = &world.directory.levels;
     let (noted, allowed) = (levels.group(group), levels.cluster());
@@ -147,7 +148,7 @@ pub(super) async fn take_up(world: &World, replicator: &Replicator<SimTypes>, gr
     }
 }
 
-/// Starts a machine with the other program, and says what came of it.
+/// Starts a machine with the other program, and returns the outcome.
 pub(super) async fn change_program(world: &Arc<World>, machine: &Machine) -> Result<&'static str, Violation> {
     let is_newer = machine.knows() < NEXT;
     world.crash(machine, nemesis::some_crash(world));
@@ -161,7 +162,7 @@ pub(super) async fn change_program(world: &Arc<World>, machine: &Machine) -> Res
     })
 }
 
-/// Somebody tries to raise the level of the cluster.
+/// Tries to raise the cluster's level.
 pub(super) fn try_to_raise(world: &World) -> &'static str {
     match world.directory.levels.raise() {
         Ok(()) => "level raised",
@@ -169,7 +170,7 @@ pub(super) fn try_to_raise(world: &World) -> &'static str {
     }
 }
 
-/// Somebody installs the newer program on every machine, and wants its level. The machines are down afterwards.
+/// Installs the newer program on every machine and requests its level. The machines are down afterwards.
 pub(super) fn upgrade(world: &World) {
     for machine in world.machines.iter().filter(|machine| machine.knows() < NEXT) {
         world.crash(machine, Crash::KeepAll);
@@ -178,12 +179,12 @@ pub(super) fn upgrade(world: &World) {
     world.directory.levels.rows().wanted = NEXT;
 }
 
-/// Starts machines that have ended because their programs were too old. Whoever wants a level tries again.
+/// Restarts machines that exited because their programs were too old, and retries a pending level raise.
 pub(super) async fn go_on(world: &Arc<World>) -> Result<(), Violation> {
     let levels = &world.directory.levels;
     let wanted = levels.rows().wanted;
     if levels.cluster() < wanted {
-        // Not all programs are known yet, perhaps.
+        // Some programs may not have announced their level yet.
         let _ = levels.raise();
     }
     for machine in world.machines.iter().filter(|machine| !machine.is_up()) {
@@ -192,8 +193,8 @@ pub(super) async fn go_on(world: &Arc<World>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// What is not as it ends up when nothing goes wrong: the cluster at the level that is wanted, all groups at that of the cluster,
-/// and no program too old for it.
+/// Returns any deviation from the settled state: the cluster at the wanted level, all groups at the cluster's level, and no
+/// program too old for it.
 pub(super) fn unsettled(world: &World) -> Option<Violation> {
     let rows = world.directory.levels.rows();
     let cluster = rows.cluster;

@@ -1,9 +1,9 @@
-//! The simulator: real replication on memory shelves and a memory network, in virtual time, everything random drawn
-//! from one seed.
+//! The simulator: real replication on in-memory shelves and an in-memory network, in virtual time. All randomness comes from one
+//! seed.
 //!
-//! A run has four parts: load under faults, healing, one more write to every group, and a scan of every replica. What
-//! must hold is in [`oracle`]; what may go wrong meanwhile in [`nemesis`]. Programs and levels change, too ([`levels`]). That the
-//! oracle sees what it has to is shown in [`rules`] and [`level_rules`], by taking safety rules out.
+//! A run has four phases: load under faults, healing, one more write to every group, and a scan of every replica. [`oracle`] has
+//! the invariants, and [`nemesis`] the faults. Programs and levels also change ([`levels`]). [`rules`] and [`level_rules`] test
+//! the oracle by disabling safety rules.
 
 pub mod client;
 pub mod clocks;
@@ -38,24 +38,24 @@ pub use world::Shape;
 pub const FAULTS: Duration = Duration::from_secs(40);
 /// How long a healed cluster may take until every group accepts writes again, in virtual time.
 pub const HEAL: Duration = Duration::from_secs(20);
-/// How long a healed cluster may take until every group has all its replicas, in virtual time: comparing them may have begun
-/// while one of them could not answer.
+/// How long a healed cluster may take until every group has all its replicas, in virtual time. It allows for a replica comparison
+/// that began while one replica could not answer.
 pub const WHOLE: Duration = Duration::from_secs(90);
 
-/// What a run did, to be sure that it did something.
+/// Statistics of a run, which show that it did real work.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
     /// Appends that were acknowledged.
     pub acknowledged: usize,
     /// Appends that were reported as not done.
     pub not_done: usize,
-    /// Appends whose outcome nobody knows.
+    /// Appends with an unknown outcome.
     pub unknown: usize,
     /// Reads that were answered.
     pub reads: usize,
     /// Faults by kind.
     pub faults: std::collections::BTreeMap<&'static str, usize>,
-    /// Successors that have taken the place of another replica.
+    /// Successors that have replaced another replica.
     pub successions: usize,
     /// The level of the cluster at the end.
     pub level: Level,
@@ -63,10 +63,10 @@ pub struct Report {
     pub digest: u64,
 }
 
-/// Runs one seed with wrong clocks alone, one at a time, on three nodes.
+/// Runs one seed on three nodes with only wrong clocks, one at a time.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run_clocks(seed: u64) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, Shape::THREE_NODES));
@@ -85,7 +85,7 @@ pub fn run_clocks(seed: u64) -> Result<Report, Violation> {
 /// Runs one seed with disks that hang, one at a time.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run_hanging_disks(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));
@@ -99,10 +99,10 @@ pub fn run_hanging_disks(seed: u64, shape: Shape) -> Result<Report, Violation> {
     })
 }
 
-/// Runs one seed with shelves that had better not lead, under load.
+/// Runs one seed under load with shelves that are unfit to lead.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));
@@ -118,10 +118,10 @@ pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
     })
 }
 
-/// Runs one seed, with programs that know different levels. By the seed, all of them are upgraded in the end.
+/// Runs one seed, with programs that know different levels. Depending on the seed, all of them are upgraded at the end.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));

@@ -1,4 +1,4 @@
-//! What goes wrong, one thing after the other or on top of each other, and how it ends.
+//! Injects faults, in sequence or overlapping, and heals them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,10 +15,10 @@ use super::oracle::Violation;
 use super::world::{Machine, World};
 use super::{HEAL, WHOLE};
 
-/// Lets things go wrong for `duration`. Returns how often each did.
+/// Injects faults for `duration`. Returns the count of each kind.
 ///
 /// # Errors
-/// When a node does not start again on what its disks hold.
+/// When a node fails to restart from its disks.
 pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let end = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
@@ -27,7 +27,7 @@ pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'s
         simulation::sleep(Duration::from_millis(200 + world.random(2_500))).await;
         let may_forget = world.directory.is_whole() && world.machines.len() > 1;
         if may_forget && world.random(12) == 0 {
-            // Another one only when all replicas that were lost by it have successors.
+            // Repeat this fault only after all replicas that it destroyed have successors.
             forget::forget(world).await?;
             *faults.entry("forgotten tail").or_default() += 1;
         }
@@ -106,7 +106,7 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
     })
 }
 
-/// Cuts a machine off: wholly, or in one direction, or from one other alone.
+/// Partitions a machine: completely, in one direction, or from only one other machine.
 pub(crate) fn part(world: &World, machine: &Machine) {
     let others: Vec<_> = world.machines.iter().filter(|other| other.id != machine.id).collect();
     if others.is_empty() {
@@ -136,7 +136,7 @@ pub(crate) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Replicas that are on their way or given up, and those that have stopped, with the reason.
+/// Describes the replicas that are being moved or were given up, and those that have stopped, with the reason.
 pub(super) fn not_settled(world: &World) -> String {
     let stopped = world.statuses().into_iter().filter_map(|status| {
         let why = status.stopped?;
@@ -149,11 +149,11 @@ pub(super) fn not_settled(world: &World) -> String {
     moving.chain(stopped).collect::<Vec<_>>().join("; ")
 }
 
-/// Mends everything, and waits until every group has all its replicas, is at the level of the cluster, and has taken a write from
-/// every node.
+/// Heals all faults. Waits until every group has all its replicas, is at the cluster's level, and has accepted a write from every
+/// node.
 ///
 /// # Errors
-/// When one does not, in good time.
+/// When a group does not get there in time.
 pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
     world.network.mend();
     set_on_all(world, |faults| *faults = MemFaults::default());

@@ -1,9 +1,9 @@
-//! A network in memory: delays, losses, cuts in either direction, and nodes that are not there.
+//! An in-memory network with delays, losses, one-way partitions, and absent nodes.
 //!
 //! Invariants
-//! - A node that was started again gets nothing that was meant for the one before, and the one before reaches nobody.
-//! - `Unreachable` is said only of a request that was not delivered.
-//! - What a node asks a group that it knows to be at [`NEXT`] has a form that only programs read which know that level.
+//! - A restarted node receives nothing meant for its previous incarnation, and that incarnation can reach no node.
+//! - `Unreachable` is returned only for a request that was not delivered.
+//! - A request to a group that the sender knows to be at [`NEXT`] has a format that only programs which know that level can read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -30,15 +30,15 @@ struct Up {
 struct State {
     rng: StdRng,
     up: BTreeMap<NodeId, Up>,
-    /// Directed.
+    /// The blocked links, each in one direction.
     cut: BTreeSet<(NodeId, NodeId)>,
     lost_percent: u32,
     delay_us_max: u64,
     /// Questions that never arrive at a node.
     unheard: BTreeSet<(NodeId, Question)>,
-    /// Whether every shelf seems to say that it may get what is of a level; nobody asks them.
+    /// Whether the network answers yes for every shelf when asked if it admits a level, without asking the shelf.
     admits_all: bool,
-    /// Whether the form of a frame follows what the program knows that sends it, and not the level of the group.
+    /// Whether a frame's format depends on what the sending program knows instead of on the group's level.
     has_wilful_frames: bool,
     /// Calls by class.
     calls: BTreeMap<Class, u64>,
@@ -50,11 +50,11 @@ pub struct Network {
     state: Arc<Mutex<State>>,
 }
 
-/// Delays of a network that is well.
+/// The delay of a healthy network.
 const CALM_DELAY_US: u64 = 2_000;
 
 impl Network {
-    /// A network that is well.
+    /// Creates a healthy network.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let state = State {
@@ -77,7 +77,7 @@ impl Network {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A node's `start`-th start answers from now on, with a program that knows levels up to `knows`.
+    /// Connects incarnation `start` of a node, with a program that knows levels up to `knows`.
     pub fn plug_in(&self, node: NodeId, start: u64, knows: Level, replicator: Replicator<SimTypes>) {
         let port = Port {
             network: self.clone(),
@@ -93,17 +93,17 @@ impl Network {
         self.lock().up.insert(node, up);
     }
 
-    /// The node is gone.
+    /// Disconnects a node.
     pub fn unplug(&self, node: NodeId) {
         self.lock().up.remove(&node);
     }
 
-    /// Nothing passes from one to the other.
+    /// Blocks traffic from one node to another.
     pub fn cut(&self, from: NodeId, to: NodeId) {
         self.lock().cut.insert((from, to));
     }
 
-    /// Whether a node can talk with so many others that they are most of `nodes`.
+    /// Whether a node can reach enough others to form a majority of `nodes`.
     #[must_use]
     pub fn reaches_most(&self, node: NodeId, nodes: usize) -> bool {
         let state = self.lock();
@@ -111,22 +111,22 @@ impl Network {
         2 * state.up.keys().filter(|other| !is_cut(**other)).count() > nodes
     }
 
-    /// A node is never asked this again, also when all is well.
+    /// Stops delivering this question to a node, even on a healthy network.
     pub fn silence(&self, node: NodeId, question: Question) {
         self.lock().unheard.insert((node, question));
     }
 
-    /// Every question is asked again.
+    /// Delivers all questions again.
     pub fn let_speak(&self) {
         self.lock().unheard.clear();
     }
 
-    /// From now on nobody is asked whether a shelf may get what is of a level, and the answer is yes.
+    /// From now on, answers yes when a shelf is asked if it admits a level, without asking the shelf.
     pub fn admit_all(&self) {
         self.lock().admits_all = true;
     }
 
-    /// From now on a program that knows [`NEXT`] writes its frames accordingly, whatever the level of the group.
+    /// From now on, a program that knows [`NEXT`] writes frames in that format, regardless of the group's level.
     pub fn write_frames_wilfully(&self) {
         self.lock().has_wilful_frames = true;
     }
@@ -142,14 +142,14 @@ impl Network {
         unheard.is_empty() || simulation::question(request).is_none_or(|question| !unheard.contains(&(node, question)))
     }
 
-    /// Some of what is sent is lost, and the rest takes up to `delay`.
+    /// Drops a share of the frames, and delays the rest by up to `delay`.
     pub fn disturb(&self, lost_percent: u32, delay: Duration) {
         let mut state = self.lock();
         state.lost_percent = lost_percent;
         state.delay_us_max = u64::try_from(delay.as_micros()).unwrap_or(u64::MAX).max(1);
     }
 
-    /// All is well again.
+    /// Heals the network.
     pub fn mend(&self) {
         let mut state = self.lock();
         state.cut.clear();
@@ -163,7 +163,7 @@ impl Network {
         Duration::from_micros(state.rng.random_range(50..=max.max(50)))
     }
 
-    /// Whether what is sent now is lost on its way.
+    /// Whether a frame sent now is lost.
     fn loses(&self, from: NodeId, to: NodeId) -> bool {
         let mut state = self.lock();
         let percent = state.lost_percent;
@@ -178,19 +178,19 @@ impl Network {
         self.lock().up.get(&node).is_some_and(|up| up.start == start)
     }
 
-    /// Whether a node sends a request in the form that programs have from [`NEXT`] on.
+    /// Whether a node sends a request in the [`NEXT`] format.
     fn has_next_form(&self, from: &Up, request: &Bytes) -> bool {
         let group = (from.knows >= NEXT).then(|| simulation::group(request)).flatten();
         group.is_some_and(|group| from.replicator.level(group) >= NEXT || self.lock().has_wilful_frames)
     }
 
-    /// Whether the answer is known without the one who is asked.
+    /// Whether the network answers this request itself.
     fn admits(&self, request: &Bytes) -> bool {
         self.lock().admits_all && simulation::question(request) == Some(Question::Admit)
     }
 }
 
-/// One node's way into the network.
+/// One node's connection to the network.
 struct Port {
     network: Network,
     from: NodeId,
@@ -222,7 +222,7 @@ impl Port {
             false => request,
         };
         let (from, start) = (self.from, receiver.start);
-        // What arrived is worked on, whether or not the caller still waits.
+        // A delivered request is processed whether or not the caller still waits.
         simulation::spawn(async move {
             let reply = receiver.replicator.handle(from, request).await;
             if network.is_up(to, start) && !network.loses(to, from) {
@@ -255,7 +255,7 @@ impl Transport for Port {
             let left = within.saturating_sub(simulation::elapsed().saturating_sub(start));
             match simulation::timeout(left, &mut reply).await {
                 Some(Ok(reply)) if self.network.is_up(self.from, self.start) => Ok(reply),
-                // Lost on the way, which the caller learns by waiting.
+                // The frame was lost, which the caller sees as a timeout.
                 Some(Err(_)) => {
                     let left = within.saturating_sub(simulation::elapsed().saturating_sub(start));
                     simulation::sleep(left).await;

@@ -1,14 +1,14 @@
-//! What must hold, whatever happened.
+//! The invariants of a simulated run.
 //!
-//! Invariants that it checks
-//! - **Nothing acknowledged is lost**: every acknowledged value is in its list, at the position that was named.
-//! - **Nothing is doubled**: no value is in a list twice.
-//! - **What was said not to be done is not there.** An unanswered append may be there once, or not.
-//! - **Nothing is made up**: every value in a list was begun for it.
-//! - **Reads do not go back**: a read shows what was acknowledged before it began, and lists only grow at their end.
-//! - **Replicas are equal**, at the end and whenever they were compared before, and every blob is there, whole, at every node, also
-//!   at one whose own copy is damaged.
-//! - **It heals**: without faults, every group takes writes again.
+//! Checked invariants
+//! - **Nothing acknowledged is lost**: every acknowledged value is in its list, at the acknowledged position.
+//! - **Nothing is duplicated**: no value is in a list twice.
+//! - **A value reported as not done is absent.** An unanswered append may be present once, or absent.
+//! - **Nothing is invented**: every value in a list was submitted for that list.
+//! - **Reads are monotonic**: a read shows everything acknowledged before it began, and lists only grow at their end.
+//! - **Replicas are equal**, at the end and at every earlier comparison. Every blob can be read intact at every node, even at one
+//!   whose own copy is damaged.
+//! - **The cluster heals**: without faults, every group accepts writes again.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -24,17 +24,17 @@ use super::journal::{self, Item, KEYS};
 use super::world::{self, Machine, World};
 use super::{HEAL, Report, WHOLE};
 
-/// Log time may be ahead by what a clock may be off.
+/// Log time may be ahead by the tolerated clock skew.
 const LOG_TIME_AHEAD_MS: i64 = 5_500;
-/// Log time may be behind by that, and by what healing takes.
+/// Log time may be behind by that skew plus the healing time.
 const LOG_TIME_BEHIND_MS: i64 = LOG_TIME_AHEAD_MS + 20_000;
-/// Looks at all blobs after which none is found damaged any more.
+/// The number of passes over all blobs after which none may still be damaged.
 const MENDING_TURNS: u32 = 3;
 
-/// What did not hold.
+/// A violated invariant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Violation {
-    /// An acknowledged value is not where it was said to be.
+    /// An acknowledged value is not at its acknowledged position.
     #[error("group {group} key {key}: acknowledged value {value} is not at position {position}")]
     Lost {
         /// Its group.
@@ -46,7 +46,7 @@ pub enum Violation {
         /// From 1, as the acknowledgement said.
         position: u64,
     },
-    /// A value is there that should not be, or twice.
+    /// A value is present that should not be, or is present twice.
     #[error("group {group} key {key}: value {value} is there {what}")]
     Extra {
         /// Its group.
@@ -76,7 +76,7 @@ pub enum Violation {
         /// The key.
         key: u8,
     },
-    /// A replica had another state than most of its group at the same entry.
+    /// A replica's state differed from that of its group's majority at the same entry.
     #[error("replica {replica} of group {group} had another state than the others")]
     Odd {
         /// The group.
@@ -92,7 +92,7 @@ pub enum Violation {
         /// What each of them has.
         what: String,
     },
-    /// A blob cannot be had at a node, or has other bytes.
+    /// A blob is unreadable at a node, or has the wrong bytes.
     #[error("blob {blob} of value {value}: {what}")]
     Blob {
         /// The blob.
@@ -102,7 +102,7 @@ pub enum Violation {
         /// What is wrong with it.
         what: String,
     },
-    /// A damaged blob is still there after a good one had come from another replica.
+    /// A damaged blob was not repaired after a good copy was fetched from another replica.
     #[error("a damaged blob was read, fetched, and not mended")]
     NotMended,
     /// A group waits for a disk that it does not need.
@@ -110,18 +110,18 @@ pub enum Violation {
     HeldUp {
         /// The group.
         group: GroupId,
-        /// The last that was heard of it.
+        /// The last result seen from the group.
         what: String,
     },
-    /// A group does not take writes though nothing is wrong any more.
+    /// A group accepts no writes although all faults have ended.
     #[error("group {group} does not heal: {what}")]
     NotHealed {
         /// The group.
         group: GroupId,
-        /// The last that was heard of it.
+        /// The last result seen from the group.
         what: String,
     },
-    /// A group does not get back to all its replicas though nothing is wrong any more.
+    /// A group does not regain all its replicas although all faults have ended.
     #[error("a group lacks a replica, and gets none: {0}")]
     NotWhole(String),
     /// A group has voters that it should never have, or does not get those that it should.
@@ -135,10 +135,10 @@ pub enum Violation {
         /// In what way.
         what: String,
     },
-    /// A change of nodes or shelves does not come to its end.
+    /// A change of nodes or shelves does not finish.
     #[error("a change does not end: {0}")]
     Unfinished(String),
-    /// A replica that has lost what it acknowledged went on as if nothing had happened.
+    /// A replica that lost acknowledged entries continued undetected.
     #[error("replica {replica} came back with entry {now} after it had acknowledged {before}, and nobody noticed")]
     NotNoticed {
         /// The replica.
@@ -153,22 +153,22 @@ pub enum Violation {
     WrongClockLeads {
         /// The group.
         group: GroupId,
-        /// By how much the node finds itself ahead.
+        /// How far ahead the node measures its own clock to be.
         ahead_ms: i64,
     },
-    /// A shelf that had better not lead does, although another could.
+    /// An unfit shelf leads although another one could.
     #[error("group {group} is led from a shelf that had better not lead, although another could")]
     UnfitLeads {
         /// The group.
         group: GroupId,
     },
-    /// A group changes its leader although nobody is fit to lead it.
+    /// A group changes its leader although no replica is fit to lead it.
     #[error("group {group} changes its leader although none is better than another")]
     LeaderWanders {
         /// The group.
         group: GroupId,
     },
-    /// Log time shows a clock that was wrong.
+    /// Log time reflects a wrong clock.
     #[error("group {group}: log time is {ahead_ms} ms ahead of the right time")]
     LogTime {
         /// The group.
@@ -176,10 +176,10 @@ pub enum Violation {
         /// Negative when behind.
         ahead_ms: i64,
     },
-    /// The cluster cannot go on to the next level although every program knows it.
+    /// The cluster cannot advance to the next level although every program knows it.
     #[error("the cluster stays at level {0} although every program knows the next one")]
     NotRaised(Level),
-    /// A node does not start on what its disks hold.
+    /// A node fails to start from its disks.
     #[error("a node does not start: {0}")]
     DoesNotStart(String),
 }
@@ -212,7 +212,7 @@ struct State {
     violation: Option<Violation>,
 }
 
-/// Remembers what clients were told.
+/// Records the results that clients received.
 #[derive(Default)]
 pub struct Oracle {
     state: Mutex<State>,
@@ -223,19 +223,19 @@ impl Oracle {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Something did not hold. The first counts.
+    /// Records a violation. Only the first one is reported.
     pub(super) fn found(&self, violation: Violation) {
         self.lock().violation.get_or_insert(violation);
     }
 
-    /// That a replica had another state was to be found.
+    /// Accepts that a replica with a diverged state was found, because the scenario expects it.
     pub(super) fn forgive_odd_ones(&self) {
         self.lock()
             .violation
             .take_if(|violation| matches!(violation, Violation::Odd { .. }));
     }
 
-    /// A new value, whose fate is unknown.
+    /// Returns a new value, whose outcome is not known yet.
     pub fn begin(&self, group: GroupId, key: u8, with_blob: bool) -> u64 {
         let mut state = self.lock();
         let fate = Fate::Unknown;
@@ -253,22 +253,22 @@ impl Oracle {
         self.lock().begun[at].fate = fate;
     }
 
-    /// The client was told that it is at `position`, from 1.
+    /// Records that a value was acknowledged at `position`, counted from 1.
     pub fn acknowledged(&self, value: u64, position: u64) {
         self.set(value, Fate::Acknowledged(position));
     }
 
-    /// The client was told that it is not there and will not be.
+    /// Records that a value was not appended and never will be.
     pub fn not_done(&self, value: u64) {
         self.set(value, Fate::NotDone);
     }
 
-    /// The client was told nothing.
+    /// Records that the client got no answer.
     pub fn unknown(&self, value: u64) {
         self.set(value, Fate::Unknown);
     }
 
-    /// What a read that begins now has to show.
+    /// Returns the values that a read which begins now must show.
     pub fn promised(&self, group: GroupId, key: u8) -> BTreeSet<u64> {
         let state = self.lock();
         let values = (1..).zip(&state.begun);
@@ -278,7 +278,7 @@ impl Oracle {
         promised.map(|(value, _)| value).collect()
     }
 
-    /// What a read showed.
+    /// Checks the result of a read.
     pub fn saw(&self, group: GroupId, key: u8, promised: &BTreeSet<u64>, items: &[Item]) {
         let mut state = self.lock();
         state.reads += 1;
@@ -366,10 +366,10 @@ impl Oracle {
     }
 }
 
-/// Looks at everything that is left of a run.
+/// Checks the final state of a run.
 ///
 /// # Errors
-/// The first thing that does not hold.
+/// The first violation.
 pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
     if let Some(violation) = world.oracle.lock().violation.clone() {
         return Err(violation);
@@ -386,7 +386,7 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
         }
         check_states(world, group).await?;
     }
-    // Whoever reads where a blob is damaged gets the bytes of another replica.
+    // A read at a node with a damaged blob must return the bytes of another replica.
     world.damage_blobs();
     for (group, items) in &lists {
         check_blobs(world, *group, items).await?;
@@ -422,7 +422,8 @@ pub(super) async fn check_states(world: &World, group: GroupId) -> Result<(), Vi
     Err(Violation::NotHealed { group, what })
 }
 
-/// A good copy takes the place of a damaged one. What was still in memory is found damaged later, so there are a few turns.
+/// Checks that good copies replace damaged blobs. It takes a few passes, because damage to a blob that is still in memory is
+/// found later.
 async fn check_mended(world: &Arc<World>, lists: &[(GroupId, Vec<Item>)]) -> Result<(), Violation> {
     for _ in 0..MENDING_TURNS {
         let misreads = world.misreads();
@@ -457,7 +458,7 @@ async fn lists_at_all_nodes(world: &Arc<World>, group: GroupId, key: u8) -> Resu
     Ok(first.unwrap_or_default())
 }
 
-/// Log time must be close to the right time, which every group has just written at.
+/// Checks that log time is close to the correct time. Every group has just written an entry.
 ///
 /// # Errors
 /// When it is not, or a group cannot be read.

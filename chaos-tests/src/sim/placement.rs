@@ -1,7 +1,7 @@
-//! Groups get back to all their replicas: every machine does about the rows of the [directory](super::directory) what the
-//! product's nodes do (`node/services/membership/src/upkeep`), by the same planner and steps (the crate `placement`).
+//! Restores groups to their full set of replicas. Every machine acts on the rows of the [directory](super::directory) as the
+//! product's nodes do (`node/services/membership/src/upkeep`), with the same planner and steps (the crate `placement`).
 //!
-//! Invariant: a step is taken only by a machine that runs, on its own disks or for groups that it leads.
+//! Invariant: only a running machine takes a step, and only on its own disks or for groups that it leads.
 
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
@@ -23,16 +23,16 @@ use super::levels;
 use super::oracle::Violation;
 use super::world::{Machine, Running, World, wall_ms};
 
-/// Time between two looks.
+/// The poll interval.
 const LOOK: Duration = Duration::from_millis(300);
 
-/// In one of so many looks the replicas of a group are compared.
+/// The replicas of a group are compared in one of this many polls.
 const COMPARED_ONE_IN: u64 = 30;
 
-/// How long a shelf may be away before its replicas are made elsewhere: so short that it happens in many runs.
+/// How long a shelf may be absent before its replicas are rebuilt elsewhere. It is short enough for that to happen in many runs.
 const REPLACE_AFTER: Duration = Duration::from_secs(8);
 
-/// Asks the planners of the machine that knows `health`, and enters their decisions.
+/// Runs the planners of the machine that has `health`, and applies their decisions.
 fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPlanner), health: &Health) {
     let (rows, now) = (directory.rows(), simulation::elapsed());
     let topology = &rows.topology;
@@ -67,8 +67,8 @@ fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPla
     }
 }
 
-/// Runs the planners of all machines, until the world is gone. The simulator has no system group: the first machine that hears a
-/// majority plays its leader.
+/// Runs the planners of all machines until the world is dropped. The simulator has no system group, so the first machine that
+/// reaches a majority acts as its leader.
 pub(super) async fn plan(world: Weak<World>) {
     let mut planners = Vec::new();
     loop {
@@ -94,7 +94,7 @@ pub(super) async fn plan(world: Weak<World>) {
     }
 }
 
-/// What one machine does about the places, until the world is gone.
+/// Runs one machine's placement steps until the world is dropped.
 pub(super) async fn tend(world: Weak<World>, number: usize) {
     loop {
         simulation::sleep(LOOK).await;
@@ -114,7 +114,7 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) 
     let (journal, takes) = (world.journal(machine), world.takes(machine));
     let (replicator, said) = (&running.replicator, world.directory.rows());
     let (rows, groups, topology) = (&said.replicas, &said.groups, &said.topology);
-    // One that is too old has not heard yet of levels that it does not know.
+    // A program that is too old has not yet learned of levels that it does not know.
     let level = |group| world.directory.levels.group(group).min(takes);
     let (forming, gone) = (&topology.seats.forming, &topology.gone);
     let open = groups.iter().filter(|(group, _)| !forming.contains(group));
@@ -126,12 +126,12 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) 
             shelf: *id,
         };
         replicator.restart_stopped(*id).await;
-        // A disk that has failed is for the next start.
+        // A failed disk waits for the next start.
         let Ok(on_shelf) = shelf.replicas() else { continue };
         let on_shelf = on_shelf.into_iter().map(|info| OnShelf {
             replica: info.id,
             group: info.group,
-            // A doubtful one is as good as lost until it is given up, and then it is to be retired.
+            // A doubtful replica is treated as lost until it is given up, and then it must be retired.
             retired: match info.state {
                 ReplicaState::Active => false,
                 ReplicaState::Retired => true,
@@ -145,7 +145,7 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) 
             .into_iter()
             .chain(gone.local_steps(&on_shelf))
         {
-            // What fails now is tried again.
+            // A failed step is retried later.
             let _ = take(world, step, replicator, shelf, place, journal).await;
         }
     }
@@ -166,7 +166,7 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
     if let Some(wanted) = wanted_votes(rows, group) {
         if let Ok(Mending::Voting(number, voters)) = replicator.change_votes(group, &wanted, is_current).await {
             let step = SeatStep::End(number, voters);
-            // Another leader may have said so before.
+            // Another leader may have applied this already.
             let _ = world.directory.change(ChangeSeats { group, step });
         }
         return;
@@ -185,7 +185,7 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
         {
             for (odd, _) in comparison.odd_ones().unwrap_or_default() {
                 world.oracle.found(Violation::Odd { group, replica: odd });
-                // The run has failed, whether or not the group can do without it.
+                // The run has failed, whether or not the group can spare this replica.
                 let _ = world.directory.give_up([odd]);
             }
         }

@@ -1,8 +1,8 @@
-//! Safety rules, each with a course of events that loses or changes something as soon as the rule is not there. So the
-//! simulator proves itself: with the rule all holds, without it the oracle speaks up.
+//! Safety rules, each with a scenario that loses or changes data without the rule. This tests the simulator itself: with the rule
+//! all invariants hold, and without it the oracle reports a violation.
 //!
-//! The product has no switch for that. A rule is taken out around it: a disk lies, a question never arrives, a record is
-//! forged, an id is given again.
+//! The product has no switch for these rules. The simulator defeats a rule from outside: a disk lies, a question never arrives, a
+//! record is forged, or an id is reused.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,28 +17,29 @@ use super::{Report, Shape, client, forget, nemesis, unfit};
 
 /// How long clients write in each part, in virtual time.
 const LOAD: Duration = Duration::from_secs(3);
-/// In so long replicas have been compared, and odd ones replaced.
+/// Enough time to compare the replicas and replace diverged ones.
 const COMPARED: Duration = Duration::from_secs(60);
-/// How often a disk forgets, in turn with all being well: now and then what it loses is nothing that counts.
+/// How often a disk loses synced data, alternating with healthy phases. It is repeated because sometimes the lost data is
+/// irrelevant.
 const TIMES_FORGOTTEN: usize = 3;
 
-/// What keeps mail safe.
+/// A safety rule that protects mail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
     /// What is acknowledged is on the disk.
     SyncBeforeReply,
-    /// A shelf that lost the end of its log is not believed.
+    /// A shelf that lost the tail of its log is not trusted.
     ForgottenIsNoticed,
     /// A piece of a body is checked against its hash whenever it is read.
     HashOnEveryRead,
     /// An id is never used for another replica.
     NewIdForNewReplica,
-    /// A group is not rebuilt from a replica that the others speak against.
+    /// A group is not rebuilt from a replica that the others contradict.
     NoSuspectSource,
 }
 
 impl Rule {
-    /// All of them.
+    /// All rules.
     pub const ALL: &[Self] = &[
         Self::SyncBeforeReply,
         Self::ForgottenIsNoticed,
@@ -48,10 +49,10 @@ impl Rule {
     ];
 }
 
-/// Runs the events that a rule is for, on three nodes.
+/// Runs the scenario of a rule on three nodes.
 ///
 /// # Errors
-/// The first thing that did not hold: always, unless the rule is in force.
+/// The first violation. There is always one unless the rule is in force.
 pub fn run(seed: u64, rule: Rule, is_in_force: bool) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(World::new(seed, Shape::THREE_NODES));
@@ -85,7 +86,7 @@ async fn cut_power(world: &Arc<World>, is_in_force: bool) -> Result<(), Violatio
     nemesis::restart_all(world).await
 }
 
-/// One disk after the other comes back without the end of its log, and nobody is asked about it.
+/// Each disk in turn comes back without the tail of its log, and no other node is asked about it.
 async fn forget_again_and_again(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     if !is_in_force {
         for machine in &world.machines {
@@ -102,10 +103,10 @@ async fn forget_again_and_again(world: &Arc<World>, is_in_force: bool) -> Result
     Ok(())
 }
 
-/// Every body on one disk changes; without the rule in such a way that its hash says nothing.
+/// Corrupts every body on one disk. Without the rule, the hash does not reveal the corruption.
 async fn change_bodies(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     write_for_a_while(world).await;
-    // What it had written last is in its memory until then.
+    // Until the crash, the node has its latest writes in memory.
     world.crash(&world.machines[0], Crash::KeepAll);
     let (_, disk) = &world.machines[0].disks[0];
     for key in disk.keys(Column::Blob) {
@@ -120,8 +121,8 @@ async fn change_bodies(world: &Arc<World>, is_in_force: bool) -> Result<(), Viol
     world.start(&world.machines[0]).await
 }
 
-/// A disk is replaced by an empty one after a node had missed what was acknowledged with it, and when those that had seen it
-/// have been restarted. Without the rule its replicas come back under their ids.
+/// Replaces a disk with an empty one, after one node missed entries that were acknowledged with that disk, and after the nodes
+/// that had seen them were restarted. Without the rule, the disk's replicas come back under their old ids.
 async fn lose_a_disk(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     let [knows, misses, loses] = &world.machines[..] else {
         unreachable!("three machines");
@@ -144,15 +145,15 @@ async fn lose_a_disk(world: &Arc<World>, is_in_force: bool) -> Result<(), Violat
     Ok(())
 }
 
-/// What one replica of each group has changes on its disk without a trace; later another disk is lost, and its groups are
-/// rebuilt. Without the rule the third replica is not heard when they are compared.
+/// Silently changes the on-disk state of one replica of each group. Later another disk is lost, and its groups are rebuilt.
+/// Without the rule, the third replica does not answer in the comparison.
 async fn rebuild_beside_an_odd_one(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     let [odd, right, loses] = &world.machines[..] else {
         unreachable!("three machines");
     };
     write_for_a_while(world).await;
     if !is_in_force {
-        // Nor does anybody ask the odd one but itself.
+        // The diverged replica is not asked by any other node either.
         for machine in [right, odd] {
             world.network.silence(machine.id, Question::Digest);
         }
@@ -165,7 +166,7 @@ async fn rebuild_beside_an_odd_one(world: &Arc<World>, is_in_force: bool) -> Res
     }
     world.start(odd).await?;
     simulation::sleep(COMPARED).await;
-    // From here on the odd one leads, if it is still there.
+    // From here on the diverged replica leads, if it still exists.
     for machine in [right, loses] {
         unfit::set_unfit(machine, machine.disks.iter().map(|(shelf, _)| *shelf).collect());
     }

@@ -1,5 +1,5 @@
-//! Groups go from one voter to five and back, and a group is added. A fault strikes when a group is seen at one of the steps.
-//! The planner and the steps are those of the product.
+//! Resizes groups from one voter to five and back, and adds a group. A fault is injected when a group is seen at one of the
+//! steps. The planner and the steps are the product's own.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use replication::{ReplicaStatus, simulation};
 use super::world::{Machine, World};
 use super::{Report, Shape, Violation, client, forget, nemesis, oracle};
 
-/// The steps at which faults strike.
+/// The steps at which faults are injected.
 pub const MOMENTS: [&str; 8] = [
     "at founding",
     "at planned",
@@ -27,7 +27,7 @@ pub const MOMENTS: [&str; 8] = [
 
 /// Short enough to see a joint membership.
 const LOOK: Duration = Duration::from_millis(5);
-/// How long the way to one goal may take, faults included.
+/// Timeout for reaching one target size, including faults.
 const REACHED_WITHIN: Duration = Duration::from_secs(400);
 const SHAPE: Shape = Shape {
     nodes: 5,
@@ -36,7 +36,7 @@ const SHAPE: Shape = Shape {
     voters: 1,
 };
 
-/// Asks for two groups with so many voters.
+/// Requests two groups with this many voters.
 fn want(world: &World, voters: usize) {
     let goal = SeatGoal {
         replicas: Some(voters),
@@ -50,7 +50,7 @@ fn want(world: &World, voters: usize) {
 /// Runs one seed.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run(seed: u64) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(World::new(seed, SHAPE));
@@ -87,7 +87,7 @@ async fn resize(
             nemesis::restart_all(world).await?;
         }
         let groups = world.directory.rows().groups.clone();
-        // Clients cost most of the time, so they work while votes change and now and then.
+        // Clients take most of the run time, so they work only while votes change, and occasionally otherwise.
         let is_marked = groups.values().flatten().any(|row| row.vote_change.is_some());
         world
             .is_left_alone
@@ -203,7 +203,7 @@ async fn strike(
     }
 }
 
-/// Destroys a replica whenever the directory would give it up. So a run fails if the directory allows too much.
+/// Destroys a replica whenever the directory would give it up, so that a run fails if the directory allows too much.
 async fn lose(world: &World, machine: &Machine, victim: &Assignment) -> bool {
     let Some((_, replicator)) = machine.replicator().filter(|_| !victim.retired) else {
         return false;

@@ -1,11 +1,11 @@
-//! Checks that no step of a move weakens a group. It goes by the members that leaders have and by what disks hold, and asks the
-//! planner nothing.
+//! Checks that no step of a move weakens a group. It uses the leaders' memberships and the disks' contents, and is independent of
+//! the planner.
 //!
-//! Invariants that it checks, for the old and for the new voters of a joint membership
+//! Checked invariants, for both the old and the new voters of a joint membership
 //! - A group keeps its number of voters, and no voter is given up unless an accident has destroyed it.
 //! - A new voter has every entry that its group had committed when it was planned.
-//! - Voters are on different nodes. Only while a group recovers from an accident may two share one.
-//! - A replica has every body that its state refers to on its own disk, also after a power cut.
+//! - Voters are on different nodes. Two may share a node only while a group recovers from an accident.
+//! - A replica has every body that its state refers to on its own disk, even after a power cut.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,7 @@ use super::journal::Journal;
 use super::oracle::Violation;
 use super::world::World;
 
-/// See the module.
+/// The state of the checks across polls.
 pub(super) struct Strength {
     voters: usize,
     /// The highest term and committed entry that were seen of each group.
@@ -31,7 +31,7 @@ pub(super) struct Strength {
 }
 
 impl Strength {
-    /// For groups of so many voters, each on a node of its own.
+    /// Creates the checker for groups of `voters` voters, each on its own node.
     pub(super) fn new(voters: usize) -> Self {
         Self {
             voters,
@@ -42,7 +42,7 @@ impl Strength {
         }
     }
 
-    /// An accident destroys these replicas.
+    /// Records that an accident destroys these replicas.
     pub(super) fn note_accident<'r>(&mut self, rows: impl Iterator<Item = &'r Assignment>) {
         for row in rows {
             self.destroyed.insert(row.replica);
@@ -55,14 +55,14 @@ impl Strength {
         self.recovering.is_empty()
     }
 
-    /// The leader of a group, unless a later term was seen: an old leader knows old members.
+    /// Returns a group's leader, unless a later term was seen: a stale leader has a stale membership.
     pub(super) fn leader<'s>(&self, statuses: &'s [ReplicaStatus], group: GroupId) -> Option<&'s ReplicaStatus> {
         let (term, _) = self.reached.get(&group)?;
         let mut leading = statuses.iter().filter(|status| status.group == group && status.leads);
         leading.find(|status| status.term == *term)
     }
 
-    /// Looks at the voters of all groups.
+    /// Checks the voters of all groups.
     pub(super) fn look(&mut self, rows: &Rows, statuses: &[ReplicaStatus]) -> Result<(), Violation> {
         for status in statuses {
             let (term, committed) = self.reached.entry(status.group).or_default();
@@ -89,7 +89,7 @@ impl Strength {
                 .iter()
                 .any(|(replica, _, votes)| *replica == id && votes.any())
         };
-        // In the moment of its start a replica reports zeros.
+        // A replica reports zeros right at its start.
         for status in statuses
             .iter()
             .filter(|status| status.term > 0 && votes(status.replica))
@@ -122,7 +122,7 @@ impl Strength {
         if survives + usize::from(self.recovering.contains(&leader.group)) < self.voters {
             return Err(format!("its voters share a node: {:?}", leader.members));
         }
-        // Until the directory says so, too, another leader may come with the members of before.
+        // Until the directory agrees, a new leader may still have the previous membership.
         let live = rows.iter().filter(|row| !row.retired).map(|row| row.replica);
         let members = leader.members.iter().map(|(replica, ..)| *replica);
         if survives == self.voters && live.eq(members) && placement::is_whole(rows, leader.group) {
@@ -132,7 +132,7 @@ impl Strength {
     }
 }
 
-/// Looks for the bodies of all replicas on open shelves. A read by a client would fetch a missing one from another replica.
+/// Checks the bodies of all replicas directly on the open shelves. A client read would fetch a missing body from another replica.
 pub(super) fn check_bodies(world: &World) -> Result<(), Violation> {
     for machine in &world.machines {
         for shelf in machine.running().iter().flat_map(|running| running.shelves.values()) {

@@ -1,5 +1,5 @@
-//! Shelves that are in use and had better not lead: what they lead goes to a voter that is fit, if there is one, and stays
-//! where it is otherwise (DESIGN D8, D11).
+//! Shelves that are in use but unfit to lead. Their groups move leadership to a fit voter if there is one, and otherwise keep
+//! their leader (DESIGN D8, D11).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,18 +11,18 @@ use replication::simulation;
 use super::oracle::Violation;
 use super::world::{Machine, World};
 
-/// In so long a group is led from a shelf that is fit, also when the first campaign for it comes to nothing.
+/// Time within which a fit shelf leads the group, even if the first election fails.
 pub(super) const SEEN_TO: Duration = Duration::from_secs(5);
-/// For so long leaders are watched that have nobody to hand over to.
+/// How long leaders are watched when there is no fit voter to hand over to.
 const NOTHING_BETTER: Duration = Duration::from_secs(6);
 
-/// Who leads each group, in which term.
+/// The leader and term of each group.
 type Leaders = BTreeMap<GroupId, (ReplicaId, ShelfId, u64)>;
 
-/// Calls each shelf unfit in turn, then all of them.
+/// Marks each shelf as unfit in turn, then all of them.
 ///
 /// # Errors
-/// When an unfit shelf leads although a fit one could, or leadership wanders among unfit ones.
+/// When an unfit shelf leads although a fit one could, or leadership moves among unfit ones.
 pub async fn each_and_all(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let mut moved = 0;
     for machine in &world.machines {

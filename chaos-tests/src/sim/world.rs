@@ -1,4 +1,4 @@
-//! The simulated cluster: nodes with memory disks, clocks that may be wrong, and starting and crashing them.
+//! The simulated cluster: starts and crashes nodes that have in-memory disks and skewable clocks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
@@ -21,14 +21,14 @@ use super::network::Network;
 use super::oracle::{Oracle, Violation};
 use super::placement;
 
-/// How big a cluster is simulated.
+/// The size of a simulated cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shape {
     /// Nodes.
     pub nodes: usize,
     /// Shelves of each.
     pub shelves: usize,
-    /// Groups, the system group not counted, which the simulator does without.
+    /// Groups, excluding the system group, which the simulator does not have.
     pub groups: u32,
     /// Voters of each group, at most one on a shelf.
     pub voters: usize,
@@ -58,23 +58,23 @@ impl Shape {
     };
 }
 
-/// Log kept by each replica: so little that who was away for a while needs a snapshot.
+/// Log retention of each replica: so small that a replica that was down for a while needs a snapshot.
 const LOG_KEEP_BYTES: u64 = 32 << 10;
 
-/// What runs of a node between two crashes.
+/// The running state of a node between two crashes.
 #[derive(Clone)]
 pub(super) struct Running {
     pub(super) replicator: Replicator<SimTypes>,
     pub(super) shelves: BTreeMap<ShelfId, Shelf>,
 }
 
-/// One machine: its disks outlive what runs on it.
+/// One machine. Its disks survive crashes of its node.
 pub struct Machine {
     /// The node.
     pub id: NodeId,
     /// Its disks. It uses those that the directory lists.
     pub disks: Vec<(ShelfId, MemDisk)>,
-    /// Those that are destroyed, and not replaced.
+    /// Disks that were destroyed and not replaced.
     destroyed: Mutex<BTreeSet<ShelfId>>,
     is_destroyed: AtomicBool,
     skew_ms: Arc<AtomicI64>,
@@ -85,7 +85,7 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// What answers for the node now, with the number of this start.
+    /// Returns the node's current replicator and the number of this start.
     #[must_use]
     pub fn replicator(&self) -> Option<(u64, Replicator<SimTypes>)> {
         let running = lock(&self.running);
@@ -94,12 +94,12 @@ impl Machine {
             .map(|running| (*lock(&self.starts), running.replicator.clone()))
     }
 
-    /// What runs of it now.
+    /// Returns the node's running state, if it is up.
     pub(super) fn running(&self) -> Option<Running> {
         lock(&self.running).clone()
     }
 
-    /// Whether anything runs.
+    /// Whether the node is running.
     #[must_use]
     pub fn is_up(&self) -> bool {
         lock(&self.running).is_some()
@@ -118,18 +118,18 @@ impl Machine {
         *lock(&self.knows)
     }
 
-    /// From the next start on its program is one that knows levels up to `knows`. To be called while nothing runs.
+    /// Installs a program that knows levels up to `knows`, effective from the next start. Call this only while the node is down.
     pub fn install(&self, knows: Level) {
         *lock(&self.knows) = knows;
     }
 
-    /// Whether a disk may have something of a level that the program does not know.
+    /// Whether a disk may contain data of a level that the program does not know.
     fn is_too_old(&self) -> bool {
         let knows = self.knows();
         self.disks.iter().any(|(_, disk)| disk.level().level > knows)
     }
 
-    /// Wipes a disk and takes it out. The node goes on with its others.
+    /// Wipes and removes a disk. The node continues with its other disks.
     pub(super) fn destroy_disk(&self, id: ShelfId) {
         lock(&self.destroyed).insert(id);
         let disks = self.disks.iter().filter(|(shelf, _)| *shelf == id);
@@ -143,12 +143,12 @@ impl Machine {
         }
     }
 
-    /// Puts an empty disk in the place of a destroyed one.
+    /// Replaces a destroyed disk with an empty one.
     pub(super) fn replace_disk(&self, id: ShelfId) {
         lock(&self.destroyed).remove(&id);
     }
 
-    /// Sets its clock wrong by so much.
+    /// Skews the machine's clock by `ms`.
     pub fn skew(&self, ms: i64) {
         self.skew_ms.store(ms, Ordering::Relaxed);
     }
@@ -158,7 +158,7 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A clock that is wrong by a settable amount; the year is 2026.
+/// A clock with a configurable skew. The year is 2026.
 struct SkewedClock(Arc<AtomicI64>);
 
 impl Clock for SkewedClock {
@@ -167,41 +167,41 @@ impl Clock for SkewedClock {
     }
 }
 
-/// What a clock shows that is right.
+/// Returns the time of a correct clock.
 #[must_use]
 pub fn right_time_ms() -> i64 {
     const START_MS: i64 = 1_780_000_000_000;
     START_MS + i64::try_from(simulation::elapsed().as_millis()).unwrap_or(i64::MAX)
 }
 
-/// The same, as the directory and the planner want it.
+/// Returns the correct time in the form that the directory and the planner use.
 pub(super) fn wall_ms() -> u64 {
     right_time_ms().unsigned_abs()
 }
 
-/// Real time for a shelf to let go of its disk. That is done by a thread, and a run that went on meanwhile would be another
-/// one each time.
+/// Real-time timeout for a shelf to release its disk. A thread does that, so a run that continued meanwhile would not be
+/// deterministic.
 pub(super) const CLOSED_WITHIN: Duration = Duration::from_secs(60);
 
-/// Everything of a run.
+/// The complete state of a run.
 pub struct World {
-    /// The machines, also those that are no nodes of the cluster yet, or no longer.
+    /// The machines, including those that have not joined the cluster yet or have left it.
     pub machines: Vec<Machine>,
-    /// Between them.
+    /// The network between the machines.
     pub network: Network,
     /// The groups.
     pub groups: Vec<GroupPlan>,
-    /// Where their replicas are by now.
+    /// The current placement of the groups' replicas.
     pub directory: Directory,
-    /// Who remembers what was promised.
+    /// Records what clients were promised.
     pub oracle: Oracle,
-    /// Whether clients begin nothing for now.
+    /// Whether clients are paused.
     pub is_left_alone: AtomicBool,
-    /// Leaders compare their replicas every few seconds, which ends a rest.
+    /// Whether leaders compare their replicas every few seconds, which wakes idle groups.
     pub compares: AtomicBool,
-    /// Whether programs that are too old for the cluster go on for now.
+    /// Whether programs that are too old for the cluster keep running for now.
     pub(super) old_ones_stay: AtomicBool,
-    /// A rule that what is around the product breaks.
+    /// A rule that the simulator breaks from outside the product.
     without: OnceLock<LevelRule>,
     /// What the groups run instead of the journal.
     app: Option<Arc<dyn StateMachine>>,
@@ -209,13 +209,13 @@ pub struct World {
 }
 
 impl World {
-    /// Empty machines.
+    /// Creates a world of empty machines.
     #[must_use]
     pub fn new(seed: u64, shape: Shape) -> Self {
         Self::with_spares(seed, shape, 0, 0)
     }
 
-    /// The same, with more machines and more disks in each than the cluster is founded on.
+    /// Like [`Self::new`], with spare machines and disks beyond those that the cluster is bootstrapped on.
     pub(super) fn with_spares(seed: u64, shape: Shape, machines: usize, disks: usize) -> Self {
         let byte = |number: usize| u8::try_from(number + 1).expect("a small cluster");
         let machines: Vec<_> = (0..shape.nodes + machines)
@@ -274,8 +274,8 @@ impl World {
         }
     }
 
-    /// The same world with another state machine than the journal, for [`Self::start_machines`]. The caller brings its groups to
-    /// the highest level.
+    /// Replaces the journal with another state machine, for [`Self::start_machines`]. The caller must raise the groups to the
+    /// highest level.
     pub(crate) fn running(mut self, app: Arc<dyn StateMachine>) -> Self {
         self.groups.iter_mut().for_each(|plan| plan.level = Level::KNOWN);
         self.app = Some(app);
@@ -287,7 +287,7 @@ impl World {
         lock(&self.rng).random_range(0..bound)
     }
 
-    /// One of `of`.
+    /// Picks a random element of `of`.
     pub fn pick<'t, T>(&self, of: &'t [T]) -> &'t T {
         let at = usize::try_from(self.random(of.len() as u64)).expect("fits");
         &of[at]
@@ -305,20 +305,20 @@ impl World {
         machine.expect("a machine of this world")
     }
 
-    /// What every replica that runs says of itself.
+    /// Returns the status of every running replica.
     pub(super) fn statuses(&self) -> Vec<ReplicaStatus> {
         let running = self.machines.iter().filter_map(Machine::replicator);
         running.flat_map(|(_, replicator)| replicator.status()).collect()
     }
 
-    /// Takes a rule out, before anything starts.
+    /// Disables a rule. Call this before anything starts.
     pub(super) fn take_out(&self, rule: LevelRule) {
         match rule {
             LevelRule::Follows(Part::Frames) => self.network.write_frames_wilfully(),
             LevelRule::MarkedBefore => self.network.admit_all(),
             _ => {}
         }
-        // It is the only one.
+        // At most one rule is disabled.
         let _ = self.without.set(rule);
     }
 
@@ -336,7 +336,7 @@ impl World {
         Journal { knows, wilful }
     }
 
-    /// The highest level of which a machine's program takes anything: that which it knows.
+    /// Returns the highest level that a machine's program accepts: the one that it knows.
     pub(super) fn takes(&self, machine: &Machine) -> Level {
         match self.lacks(LevelRule::NothingNewer) {
             true => NEXT,
@@ -344,7 +344,7 @@ impl World {
         }
     }
 
-    /// Makes the replicas that a shelf was founded with, on an empty disk.
+    /// Creates a shelf's initial replicas on an empty disk.
     pub(super) fn make_replicas(&self, shelf_id: ShelfId, disk: &MemDisk) -> Result<(), Violation> {
         let shelf = Shelf::simulated(disk.open()).map_err(Violation::from_shelf)?;
         for plan in &self.groups {
@@ -358,7 +358,7 @@ impl World {
         Ok(())
     }
 
-    /// Makes the replicas and starts every node.
+    /// Creates the replicas and starts every node.
     ///
     /// # Errors
     /// When a replica does not start.
@@ -371,7 +371,7 @@ impl World {
         Ok(())
     }
 
-    /// The same without planners: replicas stay where they are.
+    /// Like [`Self::start_all`], but without planners, so replicas do not move.
     pub(crate) async fn start_machines(self: &Arc<Self>) -> Result<(), Violation> {
         for machine in &self.machines {
             for (shelf_id, disk) in &machine.disks {
@@ -384,11 +384,11 @@ impl World {
         Ok(())
     }
 
-    /// Starts a node on what its disks hold. If its program is too old for them, somebody installs the newer one first.
-    /// A machine stays down if it is destroyed, or the directory does not list it.
+    /// Starts a node from its disks. If its program is too old for them, the newer one is installed first. A machine stays down
+    /// if it is destroyed, or the directory does not list it.
     ///
     /// # Errors
-    /// When what they hold cannot be run.
+    /// When the node cannot run on the disks' contents.
     pub async fn start(self: &Arc<Self>, machine: &Machine) -> Result<(), Violation> {
         let rows = self.directory.rows();
         if machine.is_destroyed.load(Ordering::Relaxed) || !rows.nodes.contains(&machine.id) {
@@ -440,7 +440,7 @@ impl World {
         }
         for started in replicator.start_replicas(starting).await {
             match started {
-                // Whether that is right, the nemesis knows.
+                // The nemesis checks whether that is correct.
                 Ok(())
                 | Err(StartError::Forgot { .. } | StartError::ShelfForgot { .. } | StartError::GivenUp { .. }) => {}
                 Err(error) => return Err(Violation::DoesNotStart(error.to_string())),
@@ -460,7 +460,7 @@ impl World {
         Ok(shelf)
     }
 
-    /// A node that runs opens the shelves that it has got since its start, which are empty. It forgets the removed ones.
+    /// Makes a running node open the empty shelves that were added since its start, and forget the removed ones.
     pub(super) fn follow_shelves(self: &Arc<Self>, machine: &Machine) {
         let Some(Running { replicator, shelves }) = &mut *lock(&machine.running) else {
             return;
@@ -476,14 +476,14 @@ impl World {
         }
     }
 
-    /// Ends a machine for good, with all that its disks hold.
+    /// Permanently destroys a machine and the contents of its disks.
     pub(super) fn destroy(&self, machine: &Machine) {
         machine.is_destroyed.store(true, Ordering::Relaxed);
         self.crash(machine, Crash::KeepAll);
         machine.disks.iter().for_each(|(id, _)| machine.destroy_disk(*id));
     }
 
-    /// Damages every blob on one disk of the cluster, the first one: reading them there is an error from now on.
+    /// Damages every blob on the cluster's first disk, so that reading them there fails from now on.
     pub fn damage_blobs(&self) {
         let (rows, mut disks) = (self.directory.rows(), self.members().flat_map(|machine| &machine.disks));
         let (_, disk) = disks.find(|(id, _)| rows.has_shelf(*id)).expect("a node has a shelf");
@@ -503,12 +503,12 @@ impl World {
         shelves.filter_map(|shelf| Some(shelf.incidents().last()?.number)).sum()
     }
 
-    /// Ends a node without warning; its disks keep what `crash` says.
+    /// Crashes a node. `crash` determines which data its disks keep.
     pub fn crash(&self, machine: &Machine, crash: Crash) {
         self.crash_each(machine, |_| crash);
     }
 
-    /// Ends a node without warning; each of its disks keeps what `crash` says.
+    /// Crashes a node. `crash` determines for each disk which data it keeps.
     pub fn crash_each(&self, machine: &Machine, crash: impl Fn(ShelfId) -> Crash) {
         let Some(running) = lock(&machine.running).take() else {
             return;
@@ -517,7 +517,7 @@ impl World {
         for (shelf, disk) in &machine.disks {
             disk.crash(crash(*shelf));
         }
-        // What is left of it can reach neither disk nor network any more; let it end.
+        // The remaining tasks can no longer reach a disk or the network. Let them finish.
         simulation::spawn(async move {
             running.replicator.stop().await;
             drop(running.shelves);
@@ -525,14 +525,14 @@ impl World {
     }
 }
 
-/// Tells the others that a shelf has failed, as a node does that watches its shelves.
+/// Notifies the other nodes when a shelf fails, as a real node that monitors its shelves does.
 async fn keep(shelf: Shelf, id: ShelfId, replicator: Replicator<SimTypes>) {
     if shelf.failed().await.class() != ErrorClass::Closed {
         replicator.shelf_is_away(id);
     }
 }
 
-/// A disk at work: syncs take from a fifth of a millisecond to eight.
+/// Drives a simulated disk. Syncs take from 0.2 to 8 ms.
 async fn pump(shelf: Shelf, disk: MemDisk, world: Arc<World>) {
     while shelf.failure().is_none() {
         simulation::sleep(Duration::from_micros(200 + world.random(8_000))).await;

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-/// A call that has ended.
+/// A completed system call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
     /// Its name.
     pub name: String,
-    /// What its descriptor stands for: a path, or `TCP:[local->remote]`.
+    /// What its descriptor refers to: a path, or `TCP:[local->remote]`.
     pub target: String,
     /// Its other arguments, with strings as strace escapes them.
     pub arguments: String,
@@ -20,7 +20,7 @@ pub struct Call {
 }
 
 impl Call {
-    /// From a line of `strace -ff -ttt -T -yy`; `None` for what is no call, has not ended, or has no descriptor.
+    /// Parses a line of `strace -ff -ttt -T -yy`. Returns `None` unless it is a completed call with a descriptor.
     #[must_use]
     pub fn parse(line: &str) -> Option<Self> {
         let (began, rest) = line.split_once(' ')?;
@@ -45,13 +45,13 @@ impl Call {
         })
     }
 
-    /// Whether it put bytes into a file or a connection.
+    /// Whether it wrote to a file or a connection.
     #[must_use]
     pub fn is_write(&self) -> bool {
         ["write", "writev", "pwrite64", "sendto"].contains(&self.name.as_str())
     }
 
-    /// Whether it took bytes out of a file or a connection.
+    /// Whether it read from a file or a connection.
     #[must_use]
     pub fn is_read(&self) -> bool {
         ["read", "readv", "recvfrom"].contains(&self.name.as_str())
@@ -63,7 +63,7 @@ impl Call {
         ["fdatasync", "fsync"].contains(&self.name.as_str()) && self.returned == 0
     }
 
-    /// Whether it was on a connection that a client has with this port.
+    /// Whether it was on a client's connection to this port.
     #[must_use]
     pub fn is_at_port(&self, port: u16) -> bool {
         let local = self.target.split_once("->").map(|(local, _)| local);
@@ -78,7 +78,7 @@ impl Call {
     }
 }
 
-/// From seconds with six decimals.
+/// Parses seconds with six decimals.
 fn microseconds(seconds: &str) -> Option<u64> {
     let (whole, decimals) = seconds.split_once('.')?;
     if decimals.len() != 6 {

@@ -1,13 +1,12 @@
-//! What a node asks of the kernel, and when: system calls of a node that runs under strace, and what they say about an
-//! acknowledgement.
+//! Traces the system calls of nodes with strace, to verify that acknowledgements are durable.
 //!
-//! SIGKILL keeps the page cache, so that killing nodes cannot show whether anything was synced. The order of system calls
-//! can: a reply is worth its words if the disk had said so before.
+//! The page cache survives SIGKILL, so killing nodes cannot show whether anything was synced. The order of system calls can: an
+//! acknowledgement is valid if the sync completed before it.
 //!
-//! Invariant: times err to one side. A call began after the time at which strace saw it begin, and had ended before strace
-//! saw it end; so "ended before that one began" is never said of calls that overlapped.
+//! Invariant: timestamps err on the safe side. A call began after strace saw it begin, and ended before strace saw it end.
+//! Overlapping calls are therefore never reported as sequential.
 //!
-//! Must not know: what is inside a node, but for the suffix of RocksDB's write-ahead logs.
+//! Must not know: the internals of a node, except the suffix of RocksDB's write-ahead logs.
 
 mod call;
 mod run;

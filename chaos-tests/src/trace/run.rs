@@ -8,20 +8,20 @@ use std::process::Command;
 use super::Call;
 use crate::process::Cluster;
 
-/// Calls that say when bytes came, went, and became durable.
+/// The calls that show when bytes were received, sent, and made durable.
 const CALLS: &str = "trace=read,readv,recvfrom,write,writev,pwrite64,sendto,fdatasync,fsync";
-/// Bytes of an argument that strace writes: more than a client sends at once here.
+/// Bytes of an argument that strace prints: more than a client sends at once here.
 const ARGUMENT_BYTES: &str = "65536";
 
-/// Where strace writes what nodes do.
+/// The location of the nodes' strace output.
 pub struct Tracer {
     dir: PathBuf,
 }
 
-/// Whether one process may look at another here, or why not.
+/// Checks whether this host allows one process to trace another.
 ///
 /// # Errors
-/// What strace has to say, or why it does not run.
+/// The error output of strace, or why it does not run.
 pub fn may_trace() -> Result<(), String> {
     let output = Command::new("strace").args(["-f", "-o", "/dev/null", "true"]).output();
     match output {
@@ -32,7 +32,7 @@ pub fn may_trace() -> Result<(), String> {
 }
 
 impl Tracer {
-    /// Starts every node of the cluster anew, each under strace, and waits until all groups are led.
+    /// Restarts every node of the cluster under strace, and waits until all groups have a leader.
     ///
     /// # Panics
     /// When that does not work.
@@ -43,7 +43,7 @@ impl Tracer {
         let nodes: Vec<u16> = cluster.nodes().collect();
         cluster.kill_all(&nodes);
         for node in &nodes {
-            // A file for each thread, in which each line is a whole call; calls that are not asked for cost nothing.
+            // Write one file per thread, so that each line is a whole call. Calls that are not traced cost nothing.
             let mut wrapper: Vec<OsString> = ["strace", "-ff", "-ttt", "-T", "-yy", "--seccomp-bpf"]
                 .map(Into::into)
                 .into();
@@ -56,7 +56,7 @@ impl Tracer {
         tracer
     }
 
-    /// All calls of all nodes so far, by the times at which they were seen to begin.
+    /// Returns all calls of all nodes so far, sorted by start time.
     ///
     /// # Panics
     /// When the files cannot be read.

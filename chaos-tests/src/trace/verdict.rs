@@ -1,4 +1,4 @@
-//! What a trace says about acknowledgements over SMTP and LMTP.
+//! Finds SMTP and LMTP acknowledgements in a trace, and checks their durability.
 
 use std::path::PathBuf;
 
@@ -7,7 +7,7 @@ use super::Call;
 /// The end of a message's data, and the reply to it.
 #[derive(Clone, Debug)]
 pub struct Acknowledgement<'a> {
-    /// The read that brought the dot on a line of its own.
+    /// The read that received the terminating dot.
     pub end_of_data: &'a Call,
     /// The write that carried the reply.
     pub reply: &'a Call,
@@ -35,9 +35,9 @@ pub fn acknowledgements(calls: &[Call], port: u16) -> Vec<Acknowledgement<'_>> {
         .collect()
 }
 
-/// Those of `shelves` that had the message durably when the reply went out: `marker`, which is in the message alone, was
-/// written to the shelf's write-ahead log after the end of data, and a sync of that log began after this write and had
-/// ended before the reply.
+/// Returns those of `shelves` on which the message was durable when the reply was sent. `marker` occurs only in this message. It
+/// must have been written to the shelf's write-ahead log after the end of data, and a sync of that log must have begun after the
+/// write and ended before the reply.
 #[must_use]
 pub fn shelves_with<'a>(
     calls: &[Call],

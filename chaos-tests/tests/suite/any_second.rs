@@ -1,5 +1,5 @@
-//! Mailboxes come back from an archive as they were at any second. A ledger says what was there while clients wrote, nodes were
-//! killed, an account was removed and made again, and the cluster was recovered from a node that had missed archived mail.
+//! Point-in-time restore of mailboxes from an archive, to any second. A ledger records the expected contents while clients write,
+//! nodes are killed, an account is removed and recreated, and the cluster is recovered from a node that missed archived mail.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::fs;
@@ -17,7 +17,7 @@ use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 
 const USERS: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
-/// How far log time may be from the clock of the test, in milliseconds.
+/// Maximum difference between log time and the test's clock, in milliseconds.
 const TOLERANCE_MS: u64 = 100;
 /// Keeps mailboxes small enough to restore twenty of them.
 const PAUSE: Duration = Duration::from_millis(40);
@@ -27,10 +27,10 @@ fn now_ms() -> u64 {
     since.as_millis().try_into().expect("not that late")
 }
 
-/// From when a change may have happened until it has for sure. Without an answer that is never.
+/// The interval in which a change happened. Without an answer, it has no end.
 type Change = Range<u64>;
 
-/// What became of one message.
+/// The history of one message.
 #[derive(Debug)]
 struct Life {
     user: usize,
@@ -42,12 +42,12 @@ struct Life {
 struct Ledger {
     /// By the number in their subject.
     lives: Vec<Life>,
-    /// The recovery at the end of this time has undone all that began in it.
+    /// The recovery at the end of this interval undid everything that began in it.
     undone: Range<u64>,
 }
 
 impl Ledger {
-    /// The messages that a user has to have at a moment, and those that the user may have.
+    /// Returns the messages that a user must have at a moment, and those that the user may have.
     fn at(&self, user: usize, moment_ms: u64) -> [BTreeSet<usize>; 2] {
         let counts = |change: &&Change| moment_ms < self.undone.end || !self.undone.contains(&change.start);
         let is_sure = |change: Option<&Change>| {
@@ -78,7 +78,7 @@ impl Ledger {
 struct Load {
     ports: Vec<u16>,
     ledger: Mutex<Ledger>,
-    /// Whoever holds it for writing pauses the clients. They forget their sessions and UIDs when the number changes.
+    /// Holding the write lock pauses the clients. They drop their sessions and UIDs when the number changes.
     era: RwLock<u32>,
     ends: AtomicBool,
 }
@@ -114,7 +114,7 @@ impl Load {
         }
     }
 
-    /// Appends a message. Of every second one it expunges an earlier one, too.
+    /// Appends a message. Every second time it also expunges an earlier one.
     fn change(
         &self,
         user: usize,
@@ -145,7 +145,7 @@ impl Load {
         Ok(imap)
     }
 
-    /// Lets the clients work until both have had an answer, and two whole seconds have begun since. Returns these seconds.
+    /// Runs the clients until both have had an answer, and two whole seconds have begun since. Returns these seconds.
     fn work(&self) -> Range<u64> {
         let (began, deadline) = (now_ms(), Instant::now() + PATIENCE);
         let wait_for_answers_after = |after_ms: u64| loop {
@@ -167,7 +167,7 @@ impl Load {
     }
 }
 
-/// Ends the clients, also when the test fails.
+/// Stops the clients when dropped, even if the test fails.
 struct Ending<'l>(&'l Load);
 
 impl Drop for Ending<'_> {
@@ -195,7 +195,8 @@ fn done(cluster: &Cluster, arguments: &[&str]) -> Vec<u8> {
     output.stdout
 }
 
-/// The history of the module. Returns the seconds of each part, and a moment at which the cluster had no majority.
+/// Plays the scenario from the module documentation. Returns the seconds of each part, and a moment at which the cluster had no
+/// quorum.
 fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     let mut parts = vec![load.work()];
     for node in [1, 2] {
@@ -218,7 +219,7 @@ fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     drop(paused);
     parts.push(load.work());
 
-    // n3 has all that came so far, and misses what comes next.
+    // n3 has everything so far, and misses what follows.
     let paused = load.pause();
     for user in 0..USERS.len() {
         patiently(Trouble::is_temporary, || inbox(cluster.port(3, 143), user)).expect("n3 serves");
@@ -248,13 +249,13 @@ fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     (parts, in_gap_ms)
 }
 
-/// A moment as the tool takes it.
+/// Formats a moment for the tool.
 fn written(moment_ms: u64) -> String {
     let moment = jiff::Timestamp::from_millisecond(moment_ms.cast_signed());
     moment.expect("of this age").to_string()
 }
 
-/// The numbers of the messages that a restore brings back of a user's INBOX.
+/// Restores a user's INBOX and returns the numbers of its messages.
 fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<usize> {
     let at = written(moment_ms);
     let told = done(

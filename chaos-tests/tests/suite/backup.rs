@@ -1,4 +1,4 @@
-//! A cluster writes its backup by itself. A place that is gone stops no mail and leaves no gap, and damage in it is repaired or named.
+//! Automatic backups. An unavailable destination neither stops mail nor leaves a gap, and damage in it is repaired or reported.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,7 +19,7 @@ fn deliver(cluster: &Cluster, subject: &str) {
     taken.expect("it is taken");
 }
 
-/// Waits until `backup status` ends with a code, and has the groups that `is_so` wants.
+/// Waits until `backup status` exits with `code` and its groups satisfy `is_so`.
 fn wait_for(cluster: &Cluster, code: i32, is_so: impl Fn(&Value) -> bool) -> Value {
     let look = || {
         let output = cluster.tool(&["backup", "status", "--json"]);
@@ -118,7 +118,7 @@ fn ends_with(cluster: &Cluster, code: i32, arguments: &[&str]) -> Value {
 
 fn assert_damage_is_repaired_or_named(cluster: &mut Cluster, dir: &Path) {
     let place = dir.to_str().expect("UTF-8");
-    // The group is idle, its latest base is cut, and the pack with its bodies has a wrong bit.
+    // The group is idle, its latest base is truncated, and the pack with its bodies has a flipped bit.
     ends_with(cluster, 0, &["run"]);
     let (base, pack) = (files(dir, "groups/1/bases").pop(), files(dir, "groups/1/packs").pop());
     change(&base.expect("written"), |bytes| bytes.truncate(bytes.len() / 2));

@@ -1,5 +1,5 @@
-//! The demo as people meet it: real processes on real disks. Mail goes in at one node and is read at another, a node is
-//! killed and started again by the command that the demo shows, and the next demo on the same directory finds all mail.
+//! The demo as users see it: real processes on real disks. Mail is delivered at one node and read at another. A node is killed
+//! and restarted with the command that the demo prints. The next demo on the same directory finds all mail.
 
 mod daily;
 
@@ -35,7 +35,7 @@ fn only_message(cluster: &Cluster, node: u16) -> (String, String) {
     (id.clone(), String::from_utf8(message).expect("ASCII"))
 }
 
-/// What the demo says to paste sends a message to one node and shows it at another. It is deleted then.
+/// The commands that the demo prints for pasting send a message to one node and show it at another. The message is then deleted.
 fn paste(demo: &mut Cluster) {
     let shown = ["printf ", "curl "].map(|start| {
         let command = demo.line(start);
@@ -56,7 +56,7 @@ fn paste(demo: &mut Cluster) {
     session.quit().expect("an orderly end");
 }
 
-/// The messages that `--screen` offers end where it says.
+/// The sample messages of `--screen` end up where the demo says.
 fn send_the_samples(demo: &Cluster) {
     for sender in [
         "ann@friend.test",
@@ -87,7 +87,7 @@ fn send_the_samples(demo: &Cluster) {
     }
 }
 
-/// An account that was removed by mistake comes back with its mail. Then its mail is to go for good.
+/// An account that was removed by mistake is restored with its mail. Then its mail is erased permanently.
 fn remove_restore_and_erase(demo: &Cluster) {
     let name = "leaver@demo.test";
     let done = |ended: Output| assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
@@ -104,7 +104,7 @@ fn remove_restore_and_erase(demo: &Cluster) {
     assert_eq!(late.status.code(), Some(1), "nothing brings it back");
 }
 
-/// The address of an account finds the mail that was written to its alias, also if there was no room for it.
+/// Tracing an account's address finds mail sent to its alias, even if there was no space for the mail.
 fn trace_through_an_alias(demo: &Cluster) {
     let (name, alias) = ("user2@demo.test", "info@demo.test");
     let unusable = demo.tool(&["alias", "add", "büro@demo.test", name]);
@@ -125,7 +125,7 @@ fn trace_through_an_alias(demo: &Cluster) {
     assert!(!trace("user1@demo.test").contains(alias));
 }
 
-/// `holdfast events --follow`, as somebody has it open on a terminal.
+/// `holdfast events --follow`, running on a terminal.
 struct Follower {
     process: Child,
     shown: PathBuf,
@@ -138,7 +138,7 @@ impl Follower {
         Self { process, shown }
     }
 
-    /// Waits for an event of this kind. Each line until then is one of an event: its number, or a dash, or its evidence.
+    /// Waits for an event of this kind. Each line until then must belong to an event: its number, a dash, or its evidence.
     fn assert_only_events_up_to(mut self, kind: &str) {
         let deadline = Instant::now() + PATIENCE;
         let shown = loop {
@@ -166,7 +166,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
     let (status, _) = demo.status();
     assert_eq!(status["survives_now"], "the loss of any one node with all its shelves");
 
-    // The system group keeps what certificates are issued with, and the recovery key opens it.
+    // The system group stores the material for issuing certificates, and the recovery key unlocks it.
     let (_, recovery_key) = demo.said("recovery key of this cluster").rsplit_once(' ').unwrap();
     let out = demo.dir().join("new-n2");
     let arguments = ["ca", "issue", "--node", "n2", "--out", out.to_str().unwrap()];
@@ -179,13 +179,13 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
     remove_restore_and_erase(&demo);
     trace_through_an_alias(&demo);
 
-    // In at one node, out at another, byte for byte.
+    // Deliver at one node and read at another, byte for byte.
     let text = "Subject: kept\r\nMessage-ID: <kept@example.org>\r\n\r\nHello.\r\n.. and a dot\r\n";
     deliver(&demo, 1, "user1@demo.test", text);
     let (uidl, message) = only_message(&demo, 2);
     assert!(message.ends_with(text), "{message}");
 
-    // The node where it came in is killed: it stays down, and the mail is there.
+    // Kill the node that received the mail. It stays down, and the mail is still available.
     let follower = Follower::start(&demo);
     demo.kill(1);
     let again = only_message(&demo, 2);
@@ -196,7 +196,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
     deliver(&demo, 3, "user2@demo.test", "Subject: meanwhile\r\n\r\n");
     follower.assert_only_events_up_to("node-silent");
 
-    // The command that the demo shows brings it back, with everything.
+    // The command that the demo prints brings the node back with all its data.
     let (_, command) = down.split_once("start it: ").unwrap();
     let mut by_hand = Command::new("sh")
         .args(["-c", &format!("exec {command} 2>/dev/null")])
@@ -214,7 +214,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
         "{trace}"
     );
 
-    // The end is orderly, for the node that was started by hand, too.
+    // The shutdown is clean, including that of the manually started node.
     assert!(demo.stop().iter().all(|status| status.success()));
     assert!(by_hand.wait().unwrap().success());
     assert!(demo.nodes().all(|node| !demo.node_dir(node).join("pid").exists()));
@@ -228,7 +228,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
     assert_eq!(only_message(&demo, 3), (uidl, message));
     send_the_samples(&demo);
 
-    // Whoever closes the terminal leaves no nodes behind.
+    // Closing the terminal leaves no nodes running.
     assert!(demo.stop_by(Signal::SIGHUP).iter().all(ExitStatus::success));
     assert!(demo.nodes().all(|node| !demo.is_running(node)));
 }

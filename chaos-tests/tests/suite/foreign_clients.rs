@@ -1,6 +1,6 @@
-//! Mail goes in and comes out through programs that were not written here: SMTP at one node, LMTP at the second, IMAP
-//! APPEND at the third, and IMAP and POP3 at all of them. Every message, odd and damaged ones among them, is found once
-//! and byte for byte as it was sent, or was refused with a reply that says why.
+//! Sends and reads mail with third-party clients: SMTP at one node, LMTP at the second, IMAP APPEND at the third, and IMAP and
+//! POP3 at all of them. Every message, including unusual and damaged ones, must be found once and byte for byte, or be rejected
+//! with a reply that says why.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -17,15 +17,15 @@ use chaos_tests::process::{Cluster, Shape};
 use tempfile::TempDir;
 
 const ACCOUNTS: u32 = 20;
-/// Decides the random messages.
+/// Seed for the random messages.
 const SEED: u64 = 1;
 const RANDOM_MESSAGES: usize = 200;
-/// Swaks reads a message line by line; a few large ones would take up its whole share.
+/// Swaks reads a message line by line, so a few large ones would use up its whole share.
 const SWAKS_BYTES_MAX: usize = 300_000;
 /// Faults that are shown.
 const FAULTS_SHOWN: usize = 30;
 
-/// Where mail goes in, and by which node.
+/// The protocol and node through which a message is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Route {
     Smtp,
@@ -34,7 +34,7 @@ enum Route {
 }
 
 impl Route {
-    /// By turns, so that every account gets mail on every route.
+    /// Assigns routes round-robin, so that every account gets mail on every route.
     fn of(id: usize) -> Self {
         [Self::Smtp, Self::Lmtp, Self::Append][id / ACCOUNTS as usize % 3]
     }
@@ -48,22 +48,22 @@ impl Route {
     }
 }
 
-/// Counts up once every account has got a message on every route, so that programs take turns in all of them.
+/// Increments once every account has got a message on every route, so that the programs rotate through all of them.
 fn turn(id: usize) -> usize {
     id / (3 * ACCOUNTS as usize)
 }
 
 /// The messages, and everything that happened to them.
 struct Exchange {
-    /// Of the messages.
+    /// The directory of the message files.
     dir: TempDir,
     /// The node of each route, with a directory of its own.
     doors: [(Place, TempDir); 3],
     messages: Vec<Message>,
     ledger: Ledger,
-    /// Messages that each program has put in.
+    /// The number of messages that each program has sent.
     shares: BTreeMap<&'static str, usize>,
-    /// What SMTP did not take.
+    /// The messages that SMTP rejected.
     refused: Vec<Errand>,
     faults: Vec<String>,
 }
@@ -168,7 +168,7 @@ impl Exchange {
         let size = self.messages[errand.id].bytes.len();
         match program.name() {
             "swaks" => size < SWAKS_BYTES_MAX,
-            // It uploads no empty files.
+            // curl does not upload empty files.
             "curl" => size > 0,
             _ => true,
         }
@@ -189,7 +189,7 @@ impl Exchange {
             .collect()
     }
 
-    /// What SMTP and LMTP did not take goes by APPEND.
+    /// Sends the messages that SMTP and LMTP rejected by APPEND.
     fn append_refused(&mut self) {
         let refused = std::mem::take(&mut self.refused);
         for answer in Python::append(self.door(Route::Append), &refused) {
@@ -237,7 +237,7 @@ impl Exchange {
         }
     }
 
-    /// Holds what was read against the ledger.
+    /// Compares what was read with the ledger.
     fn compare(&mut self, by: &str, read: &[Read], form: fn(&[u8]) -> Vec<u8>) {
         for user in (1..=ACCOUNTS).map(address) {
             let found: Vec<_> = read.iter().filter(|message| message.user == user).collect();
@@ -268,7 +268,7 @@ fn says(reply: &str, refusal: Refusal) -> bool {
     reply.starts_with(&format!("{code} {enhanced} ")) && reply.contains(text)
 }
 
-/// UIDs of each user, in the order in which messages were told.
+/// Returns each user's UIDs, in the order in which the server reported the messages.
 fn uids(read: &[Read]) -> BTreeMap<&str, Vec<u32>> {
     let mut uids: BTreeMap<&str, Vec<u32>> = BTreeMap::new();
     for message in read {
@@ -321,7 +321,7 @@ fn every_message_is_found_once_and_as_it_was_sent() {
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
 }
 
-/// A sample of one account, through a third program that reads.
+/// Reads a sample of one account with a third client.
 fn read_with_curl(cluster: &Cluster, read: &[Read], dir: &Path) {
     const ACCOUNT: u32 = 7;
     let messages: Vec<_> = read.iter().filter(|message| message.user == address(ACCOUNT)).collect();
@@ -381,7 +381,7 @@ fn messages_appended_together_are_there_together_or_not_at_all() {
         replies[3].starts_with("OK [APPENDUID ") && replies[3].contains(" 6] "),
         "{replies:?}"
     );
-    // The cancelled message is never asked for.
+    // The server never requests the cancelled message.
     let asked: Vec<usize> = answers.iter().map(|(_, asked)| *asked).collect();
     assert_eq!(asked, [3, 4, 5, 1]);
 

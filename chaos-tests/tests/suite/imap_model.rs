@@ -1,4 +1,4 @@
-//! The short, seeded part of the runs against the model of IMAP; `make imap-model` has the long one.
+//! The short, seeded runs against the IMAP model. `make imap-model` runs the long version.
 
 use chaos_tests::imap_model::{Groups, Lie, Report, Simulator, real};
 

@@ -1,9 +1,9 @@
-//! A message of 50 MB goes in and out at any node of a cluster, by every way there is, and no node ever holds it: what a
-//! node's memory grows by stays below a third of it, and its heartbeats go on.
+//! Sends and reads a 50 MB message at every node of a cluster, over every protocol. No node may buffer it whole: a node's memory
+//! must grow by less than a third of the message size, and its heartbeats must continue.
 //!
-//! What counts is the anonymous memory of each process (`RssAnon`), looked at all the time, over its highest value during a
-//! warm-up with messages of less than one piece, so that large ones have nothing to hide behind. Write buffers and caches are not counted:
-//! the warm-up fills them, and what they grow by all the same is known from the node's metrics.
+//! The test continuously samples each process's anonymous memory (`RssAnon`). The baseline is its peak during a warm-up with
+//! messages smaller than one piece, so that the baseline cannot mask the cost of large ones. Write buffers and caches are
+//! excluded: the warm-up fills them, and the node's metrics show any further growth.
 
 mod message;
 mod watch;
@@ -17,12 +17,12 @@ use message::{LARGE_BYTES, SMALL_BYTES, message};
 use watch::Watch;
 
 const PASSWORD: &str = "demo";
-/// What a node may need for a message, of whatever size, beyond write buffers and caches.
+/// Maximum node memory for a message of any size, excluding write buffers and caches.
 const GROWTH_MAX: i64 = 16 << 20;
-/// Clients of the warm-up at a time, and the messages of each in one part of it.
+/// Concurrent clients of the warm-up, and the messages that each sends in one warm-up round.
 const CLIENTS: usize = 4;
 const SMALL_MESSAGES: u64 = 25;
-/// Parts of the warm-up after which write buffers have to have been full.
+/// Warm-up rounds within which the write buffers must have filled.
 const WARM_UPS_MAX: u64 = 20;
 
 const SHAPE: Shape = Shape {
@@ -32,7 +32,7 @@ const SHAPE: Shape = Shape {
     accounts: 3,
 };
 
-/// Client sessions of one account at all nodes. They log in once: to check a password takes 19 MiB by itself.
+/// Client sessions of one account at all nodes. They log in only once, because a password check alone takes 19 MiB.
 struct Sessions {
     imap: Vec<Imap>,
     account: String,
@@ -94,8 +94,8 @@ fn deliver(port: u16, dialect: Dialect, to: &str, text: &str) {
     session.quit().expect("an orderly end");
 }
 
-/// Fills write buffers and caches with small messages, over the same ways as large ones. As many come at a time as a large
-/// message has pieces on their way, so that write buffers fill up at the same pace.
+/// Fills write buffers and caches with small messages, over the same protocols as the large ones. The concurrency equals the
+/// number of pieces that a large message has in flight, so that write buffers fill at the same pace.
 fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
     let numbers = AtomicU64::new(0);
     let next = || message(numbers.fetch_add(1, Ordering::Relaxed), SMALL_BYTES);

@@ -1,5 +1,5 @@
-//! Programs that keep a copy of an account stay in step with it while nodes are killed, between their runs and in the
-//! middle of them: mbsync a Maildir, with changes on both sides, and fetchmail a maildrop, each message of it once.
+//! Clients that keep a local copy of an account must stay in sync while nodes are killed, between and during their runs. mbsync
+//! synchronizes a Maildir with changes on both sides. fetchmail fetches each message of a maildrop once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -19,15 +19,15 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
-/// Decides messages, edits and nodes.
+/// Seed for messages, edits and nodes.
 const SEED: u64 = 5;
 /// What happens to the cluster in a round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fault {
     Nothing,
-    /// Another node than the client's is down all the while.
+    /// A node other than the client's is down throughout.
     OtherIsDown,
-    /// Another node than the client's is killed in the middle of the run.
+    /// A node other than the client's is killed in the middle of the run.
     OtherIsKilled,
     /// The client's own node is killed in the middle of the run.
     OwnIsKilled,
@@ -58,7 +58,7 @@ const ROUNDS: [Fault; 8] = [
     Fault::Nothing,
 ];
 
-/// A cluster, and who dies in it.
+/// A cluster, and the choice of nodes to kill.
 struct Scene {
     cluster: Cluster,
     rng: StdRng,
@@ -97,7 +97,7 @@ impl Scene {
         (node, down)
     }
 
-    /// Kills in the middle of a run at `node`; gives the nodes that are down now.
+    /// Kills nodes during a run at `node`. Returns the nodes that are now down.
     fn amid(&mut self, fault: Fault, node: u16) -> Vec<u16> {
         let down = match fault {
             Fault::Nothing | Fault::OtherIsDown => Vec::new(),
@@ -125,7 +125,7 @@ impl Scene {
     }
 }
 
-/// Looks until `is_so` or the program has ended.
+/// Polls until `is_so` holds or the program exits.
 fn wait_while_running(what: &str, child: &mut Child, mut is_so: impl FnMut() -> bool) {
     let deadline = Instant::now() + PATIENCE;
     while !is_so() && child.try_wait().expect("it is a child").is_none() {
@@ -135,7 +135,7 @@ fn wait_while_running(what: &str, child: &mut Child, mut is_so: impl FnMut() -> 
 }
 
 fn signal(child: &Child, signal: Signal) {
-    // It has not been waited for, so the pid is its own even if it has ended.
+    // The child has not been reaped, so the pid is still its own even if it has exited.
     kill(Pid::from_raw(child.id().try_into().expect("a pid")), signal).expect("it is there");
 }
 
@@ -153,7 +153,7 @@ mod maildir {
     const ACCOUNT: u32 = 1;
     const MAILBOXES: [&str; 5] = ["INBOX", "Work", "Work/Deep", "With Space", "Gr&APwA3w-e"];
     const MESSAGE_BYTES_MAX: usize = 300_000;
-    /// A machine that is busy may let a run end before the kill.
+    /// On a busy machine, a run may end before the kill.
     const TRIES: usize = 3;
     const FLAGS: [&str; 4] = ["Answered", "Draft", "Flagged", "Seen"];
 
@@ -161,9 +161,9 @@ mod maildir {
     struct Copy {
         scene: Scene,
         mbsync: Mbsync,
-        /// Not used yet.
+        /// Messages that have not been used yet.
         fresh: Vec<Vec<u8>>,
-        /// Numbers of messages by what they are.
+        /// Message numbers by contents.
         numbers: BTreeMap<Vec<u8>, usize>,
         /// What should be there, by number.
         expected: BTreeMap<usize, Kept>,
@@ -175,7 +175,7 @@ mod maildir {
         flags: BTreeSet<String>,
     }
 
-    /// Messages that mbsync can carry, odd ones among them.
+    /// Returns messages that mbsync can transfer, including unusual ones.
     fn messages() -> Vec<Vec<u8>> {
         let fits = |bytes: &Vec<u8>| {
             let has_header_end = bytes.windows(4).any(|window| window == b"\r\n\r\n");
@@ -191,7 +191,7 @@ mod maildir {
         messages
     }
 
-    /// Without the field by which mbsync finds messages again whose UID it was not told.
+    /// Removes the field that mbsync adds to find messages whose UID the server did not report.
     fn plain(message: &[u8]) -> Vec<u8> {
         let lines = message.split_inclusive(|byte| *byte == b'\n');
         let lines: Vec<&[u8]> = lines.filter(|line| !line.starts_with(b"X-TUID: ")).collect();
@@ -228,7 +228,7 @@ mod maildir {
             (*MAILBOXES.choose(&mut self.scene.rng).expect("some")).to_owned()
         }
 
-        /// A new message, which is to be kept.
+        /// Returns a new message that is expected to remain.
         fn new_message(&mut self, flags: BTreeSet<String>) -> (usize, Vec<u8>, Kept) {
             let bytes = self.fresh.pop().expect("messages enough");
             let kept = Kept {
@@ -247,7 +247,7 @@ mod maildir {
             numbers.into_iter()
         }
 
-        /// Changes the account at one node and the Maildir, no message on both sides.
+        /// Changes the account at one node, and the Maildir. No message is changed on both sides.
         fn edit(&mut self) {
             let mut free = self.shuffled();
             let node = self.scene.any_node();
@@ -309,8 +309,8 @@ mod maildir {
             }
         }
 
-        /// A run at a node, with a fault; the next one, if the first fails, has to mend what that left. Gives whether the
-        /// fault came before the end of the run.
+        /// Runs mbsync against a node with a fault. If that run fails, the next must repair what it left. Returns whether the
+        /// fault occurred before the run ended.
         fn synchronize(&mut self, fault: Fault) -> bool {
             let (node, down) = self.scene.before(fault);
             let before = self.mbsync.count();
@@ -332,7 +332,7 @@ mod maildir {
             if run.status.success() {
                 is_hit &= !fault.kills_own();
             } else {
-                // A server that is busy with other things may put a client off, too.
+                // A busy server may also return a temporary failure.
                 let next = if fault.kills_own() {
                     self.scene.other(node)
                 } else {
@@ -436,11 +436,11 @@ mod maildrop {
     /// Each with the account of its number.
     const FETCHING: [(u32, Fetching); 2] = [(1, Fetching::Keeping), (2, Fetching::Deleting)];
     const MESSAGES_PER_ROUND: usize = 6;
-    /// What fetchmail ends with when there was no mail.
+    /// The exit status of fetchmail when there was no mail.
     const NONE: i32 = 1;
 
-    /// A message like any other. It is not what fetchmail makes of odd ones that is to be seen here: it refuses fields
-    /// without a colon, and breaks long lines.
+    /// Returns an ordinary message. The test does not cover how fetchmail handles unusual ones: it rejects fields without a
+    /// colon, and breaks long lines.
     fn letter(scene: &mut Scene, number: usize) -> Vec<u8> {
         let mut letter = format!(
             "From: Ann <ann@example.org>\r\nTo: Bob <bob@demo.test>\r\nSubject: letter {number}\r\n\
@@ -462,7 +462,7 @@ mod maildrop {
         letter.into_bytes()
     }
 
-    /// What fetchmail writes of a message.
+    /// Returns a message as fetchmail stores it.
     fn fetched(message: &[u8]) -> Vec<u8> {
         mail::crlf(&lf(message))
     }
@@ -494,7 +494,7 @@ mod maildrop {
         }
     }
 
-    /// Runs at one node that a fault hits in the middle, and then others that mend what that left.
+    /// Runs fetchmail against one node with a fault in the middle, then again to repair what that left.
     fn fetch(scene: &mut Scene, fetching: &[Fetchmail], fault: Fault) {
         let (node, down) = scene.before(fault);
         let mut down: Vec<u16> = down.into_iter().collect();
@@ -528,8 +528,8 @@ mod maildrop {
         scene.start(&down);
     }
 
-    /// Runs until there is nothing more to be had. A node that died has held the maildrop's lock, and one that is busy may put
-    /// a client off.
+    /// Runs fetchmail until no mail is left. A dead node may still hold the maildrop's lock, and a busy one may return temporary
+    /// failures.
     fn settle(fetchmail: &Fetchmail, place: &Place, fault: Fault) {
         let deadline = Instant::now() + PATIENCE;
         loop {

@@ -1,8 +1,8 @@
-//! A shelf on a link that lies, opened meanwhile again and again: whatever an opening saw, everything acknowledged is there
-//! once the link is well, and what is wrong with it is told as it is.
+//! Repeatedly opens a shelf on a link that returns wrong data. Whatever an opening saw, everything acknowledged must be present
+//! once the link is healthy, and the fault must be diagnosed correctly.
 //!
-//! The process that serves the mount must not use it. So each test starts this program again as the process that uses the shelf;
-//! the environment then says what to do.
+//! The process that serves the mount must not use it. Each test therefore re-executes this program to access the shelf, and
+//! passes the task in the environment.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -21,24 +21,24 @@ use shelf::{
 
 const TASK: &str = "LYING_LINKS_TASK";
 const DIR: &str = "LYING_LINKS_DIR";
-/// The first line of a process that uses the shelf. What stands before it is the test harness's.
+/// The first line that a child process prints. Anything before it comes from the test harness.
 const BEGINS: &str = "begins";
 const SEEDS: u64 = 3;
 /// Entries that are acknowledged before the power is cut.
 const ACKNOWLEDGED: u64 = 40;
-/// Bits that go bad in each damaged file: one alone may lie where nothing is.
+/// Bits flipped in each damaged file. A single one might hit unused space.
 const ROTTEN_BITS: u64 = 8;
-/// Said before the verdict on a shelf that is used although bodies on it are damaged.
+/// The prefix of the verdict on a shelf that is in use although it has damaged bodies.
 const IN_USE: &str = "in use: ";
-/// The last that is said of a shelf whose link was bad, or on which nothing was found.
+/// The final verdict on a shelf whose link was faulty, or on which no fault was found.
 const IT_WAS_THE_LINK: &str = "transient link: Use";
 const REPLICA: ReplicaId = ReplicaId(1);
 const GROUP: GroupId = GroupId(1);
-/// How long a fault lasts that is over before anybody gives up.
+/// Duration of a transient fault that ends before any timeout.
 const PASSING: Duration = Duration::from_millis(300);
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// Has a test run with each seed. `LYING_LINKS_SEEDS` asks for more than the suite has time for.
+/// Runs a test with each seed. `LYING_LINKS_SEEDS` requests more seeds than the suite has time for.
 fn for_each_seed(test: fn(u64)) {
     if let Ok(task) = std::env::var(TASK) {
         println!("\n{BEGINS}");
@@ -46,7 +46,7 @@ fn for_each_seed(test: fn(u64)) {
             &task,
             &PathBuf::from(std::env::var_os(DIR).expect("given with the task")),
         );
-        // What the test harness says at its end is no answer.
+        // Exit here, so that the test harness's summary is not mistaken for an answer.
         std::process::exit(0);
     }
     if !may_mount() {
@@ -125,7 +125,7 @@ fn write_for_ever(shelf: &Shelf) {
     }
 }
 
-/// Entries of the log, each of which is read with its blob.
+/// Counts the log's entries, reading each with its blob.
 fn count(store: &ReplicaStore) -> Result<u64, String> {
     let read = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
     let read = read.map_err(|error| error.to_string())?;
@@ -136,7 +136,7 @@ fn count(store: &ReplicaStore) -> Result<u64, String> {
     Ok(read.len() as u64)
 }
 
-/// What an opening comes to, in one line.
+/// Opens the shelf and describes the result in one line.
 fn open(config: &ShelfConfig, pool: &SharedPool) -> String {
     match shelf::open(config, pool) {
         Ok(Opened::Sound(shelf, _)) => {
@@ -155,7 +155,8 @@ fn open(config: &ShelfConfig, pool: &SharedPool) -> String {
     }
 }
 
-/// Looks and opens as the verdicts say, until they come to an end. Whatever is opened is read whole, as nodes do once a week.
+/// Examines and opens the shelf as the verdicts direct, until they are final. An opened shelf is read completely, as nodes do
+/// once a week.
 fn judge(config: &ShelfConfig, pool: &SharedPool) {
     let (mut incidents, mut trials) = (Vec::new(), Vec::new());
     loop {
@@ -168,7 +169,7 @@ fn judge(config: &ShelfConfig, pool: &SharedPool) {
                 Ok(Opened::Sound(shelf, verdict)) => {
                     let read = read_all(&shelf);
                     incidents = shelf.incidents();
-                    // Or its threads would still be at work when the process ends.
+                    // Otherwise its threads would still be running when the process exits.
                     assert!(shelf.close(PATIENCE));
                     match read {
                         Ok(0) => Trial::Opened(verdict),
@@ -191,7 +192,7 @@ fn judge(config: &ShelfConfig, pool: &SharedPool) {
     }
 }
 
-/// How many pieces of bodies are damaged, or what ended the opening: nothing else may be.
+/// Returns the number of damaged body pieces, or the error that ended the opening. No other damage is allowed.
 fn read_all(shelf: &Shelf) -> Result<u64, ShelfError> {
     let mut scrub = shelf.scrub(u64::MAX)?;
     loop {
@@ -230,7 +231,7 @@ impl Rig {
         command.spawn().expect("it starts")
     }
 
-    /// The last line that a process says.
+    /// Runs a child process and returns its last line.
     fn run(&self, task: &str) -> String {
         let output = self.start(task).wait_with_output().expect("it ends");
         assert!(output.status.success(), "{task}: {output:?}");
@@ -238,8 +239,8 @@ impl Rig {
         said.lines().last().unwrap_or_default().to_owned()
     }
 
-    /// Has entries written until another disk knows that the first of them were acknowledged, and cuts the power. Nothing that
-    /// was not synced is left.
+    /// Writes entries until another disk records that the first of them were acknowledged, then cuts the power. All unsynced data
+    /// is lost.
     fn write_until_marked(&self) -> u64 {
         let marks = || {
             let marks = std::fs::read_dir(self.dir.path().join("state/marks"))
@@ -251,20 +252,20 @@ impl Rig {
         let (mut last, mut changes) = (marks(), 0);
         self.write_while(Loss::Everything, |acknowledged| {
             let now = marks();
-            // What the first one says may have been true before.
+            // The first mark may reflect an earlier state.
             changes += u32::from(acknowledged >= ACKNOWLEDGED && now != last);
             last = now;
             changes < 2
         })
     }
 
-    /// Has entries written and cuts the power in the middle of it. Returns how many were acknowledged.
+    /// Writes entries and cuts the power in the middle. Returns how many were acknowledged.
     fn write_and_cut_power(&self, seed: u64) -> u64 {
         self.write_while(Loss::Some { seed }, |acknowledged| acknowledged < ACKNOWLEDGED)
     }
 
-    /// Has entries written for as long as `goes_on`, which gets how many were acknowledged meanwhile, and cuts the power. Returns
-    /// the number of the last one that was.
+    /// Writes entries while `goes_on` returns true for the number acknowledged so far, then cuts the power. Returns the number of
+    /// the last acknowledged entry.
     fn write_while(&self, loss: Loss, mut goes_on: impl FnMut(u64) -> bool) -> u64 {
         let mut writer = self.start("write");
         let mut said = BufReader::new(writer.stdout.take().expect("a pipe")).lines();
@@ -282,14 +283,14 @@ impl Rig {
         self.mount.let_go();
         writer.wait().expect("it ends");
         for line in said {
-            // What it said until it was killed counts.
+            // Include everything that the process printed before it was killed.
             acknowledged = line.expect("text").parse().unwrap_or(acknowledged);
         }
         self.mount.lose_unsynced(loss).expect("it can be lost");
         acknowledged
     }
 
-    /// Flips so many bits in every file of a kind.
+    /// Flips `bits` bits in every file of a kind.
     fn damage(&self, kind: FileKind, bits: u64, seed: u64) {
         for bit in 1..=bits {
             let rotten = self.mount.rot(Files::Of(kind), usize::MAX, seed * 100 + bit);
@@ -300,8 +301,8 @@ impl Rig {
         }
     }
 
-    /// What is said of a shelf whose files of a kind are damaged: before anybody looks, or while its link is bad, as when they
-    /// are written then.
+    /// Returns the verdict on a shelf whose files of a kind are damaged: either before the examination, or while its link is
+    /// faulty, as if they were written then.
     fn judge_damaged(&self, kind: FileKind, bits: u64, seed: u64, is_in_flight: bool) -> String {
         let (files, one_in) = (Files::All, 1);
         if is_in_flight {
@@ -323,7 +324,7 @@ impl Rig {
     }
 }
 
-/// Whether an opening found so many entries.
+/// Whether an opening found all acknowledged entries.
 fn has_all(said: &str, acknowledged: u64) -> bool {
     let found = said.strip_prefix("has ").and_then(|count| count.parse::<u64>().ok());
     found.is_some_and(|found| found >= acknowledged)
@@ -367,7 +368,7 @@ fn openings_lose_nothing() {
     });
 }
 
-/// What is wrong for as long as a shelf is judged is called by its name, and the shelf is used once that has ended.
+/// A fault that persists during the examination is diagnosed correctly, and the shelf is used again once it ends.
 #[test]
 fn verdicts_name_the_fault() {
     for_each_seed(|seed| {
@@ -409,7 +410,7 @@ fn verdicts_name_the_fault() {
     });
 }
 
-/// What only takes time is no fault of a shelf, and what comes and goes now and then never costs one.
+/// Slowness is not a fault of a shelf, and intermittent faults never cause a shelf to be given up.
 #[test]
 fn what_passes_costs_no_shelf() {
     for_each_seed(|seed| {
@@ -444,8 +445,8 @@ fn what_passes_costs_no_shelf() {
     });
 }
 
-/// What stays wrong costs a shelf what it has: it is the medium's, or was written while the link was bad. All kinds of files at
-/// once, since most of the time is waiting for marks.
+/// Persistent damage costs a shelf its contents: it comes from the medium, or was written while the link was faulty. All kinds of
+/// files are tested concurrently, since most of the time is spent waiting for marks.
 #[test]
 fn damage_is_told_from_a_bad_link() {
     for_each_seed(|seed| {
@@ -464,14 +465,14 @@ fn damage_is_told_from_a_bad_link() {
     });
 }
 
-/// A body that cannot be read costs that body alone, since others have it, and an identity has a second copy.
+/// An unreadable body affects only that body, since other replicas have it. An identity has a second copy.
 fn damage_to(kind: FileKind, seed: u64) {
     let bits = if kind == FileKind::Identity { 1 } else { ROTTEN_BITS };
     for (is_in_flight, verdict) in [(false, "media damage"), (true, "damaged in flight")] {
         let rig = Rig::new(seed);
         let acknowledged = rig.write_until_marked();
         if kind != FileKind::Wal {
-            // What an opening finds in the log goes to files of their own.
+            // An opening flushes the log's contents to separate files.
             assert!(has_all(&rig.run("open"), acknowledged));
         }
         let said = rig.judge_damaged(kind, bits, seed, is_in_flight);
@@ -484,7 +485,7 @@ fn damage_to(kind: FileKind, seed: u64) {
     }
 }
 
-/// A disk that said to have synced what it had not has lost what was acknowledged, and no reading can tell.
+/// A disk that falsely reported syncs has lost acknowledged data, and reading it cannot reveal that.
 #[test]
 fn a_lie_about_syncs_comes_to_light() {
     for_each_seed(|seed| {

@@ -1,4 +1,4 @@
-//! Nodes and shelves come and go while a client delivers mail and another one keeps its session.
+//! Nodes and shelves are added and removed while one client delivers mail and another keeps its session open.
 
 mod certificates;
 mod keys;
@@ -65,7 +65,7 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
         cluster.port(4, 0)
     );
     fs::write(cluster.file(), &new).expect("it can be written");
-    // What an interrupted command leaves.
+    // Simulate the leftovers of an interrupted command.
     fs::create_dir(cluster.node_dir(4)).expect("it is new");
     for file in [INVENTORY_FILE, "node.key.new"] {
         fs::write(cluster.node_dir(4).join(file), "").expect("it can be written");
@@ -73,7 +73,7 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
     join(cluster, "add", 4);
     expect(cluster, "node add n4 --here", 0, "in the cluster already");
 
-    // Neither n3 nor this administrator has heard of n4.
+    // Neither n3 nor this administrator knows of n4.
     fs::write(cluster.file(), old).expect("it can be written");
     fs::remove_file(cluster.dir().join("admin").join(INVENTORY_FILE)).expect("the tool wrote it");
     cluster.start_node(3);
@@ -87,7 +87,7 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
     fs::write(cluster.file(), new).expect("it can be written");
 }
 
-/// Waits until n1 sends clients to just these nodes (incident i17). They share an address, so their ports tell them apart.
+/// Waits until n1 directs clients to exactly these nodes (incident i17). They share an address, so they are identified by port.
 fn await_in_zone(cluster: &Cluster, nodes: &[u16]) {
     let wanted = nodes
         .iter()
@@ -116,7 +116,7 @@ fn exchange_a_shelf(cluster: &Cluster) {
     expect(cluster, "shelf add n1/shelf1", 1, "empty the directory first");
 }
 
-/// It is the only shelf of the node that serves the clients.
+/// The lost disk is the only shelf of the node that serves the clients.
 fn replace_a_lost_disk(cluster: &Cluster) {
     let replicas = || {
         let shown = cluster.told(&["shelf", "show", "n1/b"]);
@@ -170,17 +170,17 @@ fn refuse_a_running_node(cluster: &Cluster) {
     until("status does not count on the mail of n4", || {
         cluster.status().0["survival"]["mail"]["nodes_any"] == 0
     });
-    // As in a backup of that machine, which knows nothing of the refusal.
+    // As in a backup of that machine, which predates the refusal.
     fs::write(file, before).expect("it can be written");
     fs::remove_dir_all(cluster.node_dir(4).join("a")).expect("it was there");
 }
 
-/// No directory can be read here: only the inventories know of the refusal.
+/// No directory is readable here, so only the inventories record the refusal.
 fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
     cluster.kill_all(&[1, 3]);
     cluster.start_node(4);
     cluster.wait_until_up(4);
-    // The tool takes n4 for n3.
+    // The tool mistakes n4 for n3.
     let text = fs::read_to_string(cluster.file()).expect("it was read before");
     let (without_n4, _) = text.rsplit_once("[[node]]").expect("it is the last one");
     let [n3, n4] = [3, 4].map(|node| format!("base_port = {}", cluster.port(node, 0)));
@@ -199,7 +199,7 @@ fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
     .unwrap();
 }
 
-/// The steps that the tool names.
+/// Follows the steps that the tool prints.
 fn join(cluster: &mut Cluster, verb: &str, node: u16) {
     let (_, key) = cluster
         .said("recovery key of this cluster")

@@ -1,4 +1,4 @@
-//! Clusters of real processes, disks that fail below them, and simulated ones.
+//! Tests of real-process clusters, of failing disks below them, and of simulated clusters.
 
 mod any_second;
 mod backup;

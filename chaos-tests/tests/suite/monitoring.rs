@@ -1,5 +1,4 @@
-//! What is watched exists: each metric that the dashboard or an alert asks for is one that nodes show, and the guide has a
-//! word on every alert.
+//! Checks that nodes export every metric that the dashboard or an alert queries, and that the guide documents every alert.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -13,7 +12,7 @@ use chaos_tests::process::{Cluster, Shape};
 use chaos_tests::sending::relaying_to;
 use serde_json::Value;
 
-/// How metrics of ours begin.
+/// The prefixes of our metrics.
 const OURS: [&str; 2] = ["holdfast_", "shelf_"];
 
 fn file(name: &str) -> PathBuf {
@@ -24,9 +23,9 @@ fn read(name: &str) -> String {
     std::fs::read_to_string(file(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-/// Names of metrics in a query: what is neither a label's name nor a string.
+/// Returns the metric names in a query, excluding label names and strings.
 fn metrics_in(query: &str) -> BTreeSet<String> {
-    // What stands in braces are labels, what stands in quotes are their values.
+    // Braces contain labels, and quotes contain their values.
     let mut outside = String::new();
     let mut depth = 0_usize;
     for letter in query.chars() {
@@ -84,7 +83,7 @@ fn alerts(rules: &str) -> Vec<&str> {
         .collect()
 }
 
-/// What all nodes show now.
+/// Returns the metrics that the nodes currently export.
 fn shown(cluster: &Cluster) -> BTreeSet<String> {
     let page = |node: u16| {
         let url = format!("http://127.0.0.1:{}/metrics", cluster.port(node, 91));
@@ -113,7 +112,7 @@ fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show()
     let wanted: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
     assert!(queries.len() > 30 && wanted.len() > 20, "{wanted:?} in {queries:?}");
 
-    // Only a cluster that may send shows the metrics of sending. No mail goes to this port.
+    // Only a cluster that may send exports the outbound metrics. No mail goes to this port.
     let cluster = relaying_to(Shape::SMALL, 9);
     let taken = patiently(Trouble::is_temporary, || {
         let mut session = Smtp::connect(cluster.port(1, 25), Dialect::Smtp)?;

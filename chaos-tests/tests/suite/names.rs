@@ -1,6 +1,6 @@
-//! One name on three machines made of namespaces (`chaos_tests::machines`), seen by `dig` and mbsync from outside.
+//! Tests one host name for three namespace-based machines (`chaos_tests::machines`), with `dig` and mbsync from outside.
 //!
-//! One unbound plays the site's name server, with the records that `holdfast dns show` prints. Another one is its resolver.
+//! One unbound acts as the site's name server, with the records that `holdfast dns show` prints. Another one is the resolver.
 
 use chaos_tests::machines::{THREE, are_left_out, play};
 

@@ -1,4 +1,4 @@
-//! Sets up `pebble`, the CA that Let's Encrypt makes for tests. It runs only in a network of the test's own.
+//! Sets up `pebble`, the test CA of Let's Encrypt. It runs only in the test's private network.
 
 use std::fs;
 use std::path::PathBuf;
@@ -13,7 +13,7 @@ pub(crate) struct Pebble {
 }
 
 impl Pebble {
-    /// It will listen at `address`, and ask for challenges at port 80.
+    /// Configures it to listen at `address` and to validate challenges on port 80.
     pub(crate) fn new(address: &'static str) -> Self {
         let dir = tempfile::tempdir().expect("a directory");
         let pebble = Self { dir, address };
@@ -35,7 +35,7 @@ impl Pebble {
         pebble
     }
 
-    /// Has it demand an external account binding. Returns the lines for `[acme]`.
+    /// Makes it require an external account binding. Returns the lines for `[acme]`.
     pub(crate) fn demand_binding(&self) -> String {
         const KEY: &str = "_3Rlc3Qga2V5IG9mIHRoZSBhY2NvdW50IGJpbmRpbmc";
         let (file, key_file) = (self.file("config.json"), self.file("eab.key"));
@@ -47,13 +47,13 @@ impl Pebble {
         format!("eab_key_id = 'site'\neab_key_file = {key_file:?}\n")
     }
 
-    /// Commands for a shell that becomes `pebble`. It neither dawdles nor refuses good requests by chance.
+    /// Returns shell commands that exec `pebble`, without its artificial delays and random rejections of valid requests.
     pub(crate) fn run(&self) -> String {
         let [config, log] = ["config.json", "log"].map(|name| self.file(name).display().to_string());
         format!("PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 exec pebble -config '{config}' </dev/null >'{log}' 2>&1")
     }
 
-    /// Commands that wait until it listens, and write the root of what it issues into [`Self::issuer`].
+    /// Returns commands that wait until it listens, and write its issuing root to [`Self::issuer`].
     pub(crate) fn fetch_issuer(&self) -> String {
         let (address, root, issuer) = (self.address, self.root(), self.issuer());
         format!(
@@ -68,12 +68,12 @@ impl Pebble {
         format!("https://{}:14000/dir", self.address)
     }
 
-    /// The certificate that vouches for that URL.
+    /// The trust anchor for that URL.
     pub(crate) fn root(&self) -> PathBuf {
         self.file("root.pem")
     }
 
-    /// The certificate that vouches for what it issues.
+    /// The trust anchor for the certificates that it issues.
     pub(crate) fn issuer(&self) -> PathBuf {
         self.file("issuer.pem")
     }

@@ -1,5 +1,5 @@
-//! A message for people of whom some are out of reach (DESIGN M13): the groups of a cluster do not all live on the same
-//! nodes, so two nodes that are down take the majority from some groups and not from others.
+//! Delivers a message of which some recipients are unreachable (DESIGN M13). The groups of a cluster are not all on the same
+//! nodes, so with two nodes down some groups lose their quorum and others do not.
 
 use std::collections::BTreeSet;
 use std::thread;
@@ -26,7 +26,7 @@ fn placement(status: &Value) -> Vec<BTreeSet<u16>> {
         .collect()
 }
 
-/// Two nodes without which the system group and some mail group work, and another one does not.
+/// Picks two nodes whose loss leaves the system group and one mail group working, and another mail group not.
 fn two_to_kill(placement: &[BTreeSet<u16>]) -> [u16; 2] {
     let works = |group: &BTreeSet<u16>, down: [u16; 2]| {
         let left = group.iter().filter(|node| !down.contains(node)).count();
@@ -43,7 +43,7 @@ fn two_to_kill(placement: &[BTreeSet<u16>]) -> [u16; 2] {
         .expect("groups are spread over the nodes")
 }
 
-/// How many messages an account has, at a node that knows.
+/// Counts an account's messages at a node that can answer.
 fn count(cluster: &Cluster, node: u16, account: usize) -> usize {
     let session = Pop3::log_in(cluster.port(node, 110), &format!("user{account}@demo.test"), "demo");
     let mut session = session.expect("it lets in");
@@ -67,7 +67,7 @@ fn m13_who_is_out_of_reach_gets_the_message_later_and_once() {
     let messages = ["Subject: small\r\n\r\nx\r\n", large.as_str()];
     let mut session = Smtp::connect(cluster.port(front, 25), Dialect::Smtp).expect("the node listens");
     for message in messages {
-        // While groups are led anew the reply is 451, and the client tries again.
+        // While groups elect new leaders the reply is 451, and the client retries.
         let deadline = Instant::now() + QUEUED_WITHIN;
         let taken = loop {
             match session
@@ -82,7 +82,7 @@ fn m13_who_is_out_of_reach_gets_the_message_later_and_once() {
         assert!(taken.contains("queued as "), "{taken}");
     }
     session.quit().expect("an orderly end");
-    // The replica that is asked may hear of it a moment later.
+    // The queried replica may learn of it a moment later.
     let deadline = Instant::now() + PATIENCE;
     let mut waiting = cluster.queued();
     while waiting.is_empty() && Instant::now() < deadline {
@@ -98,7 +98,7 @@ fn m13_who_is_out_of_reach_gets_the_message_later_and_once() {
         "{waiting:#?}"
     );
 
-    // The whole cluster falls and rises: what was taken is there.
+    // Restart the whole cluster: accepted mail must survive.
     let all: Vec<_> = cluster.nodes().collect();
     let rest: Vec<_> = all.iter().copied().filter(|node| !down.contains(node)).collect();
     cluster.kill_all(&rest);

@@ -1,16 +1,17 @@
-//! A new administrator's evening and the days after it: every command of `docs/admin/quickstart.md`, and those of
-//! `docs/admin/operate.md` that say where they run, as written, on three machines.
+//! Runs every command of `docs/admin/quickstart.md`, and those of `docs/admin/operate.md` that say where they run, as written, on
+//! three machines.
 //!
-//! The machines are namespaces of this one (`chaos_tests::machines`), with loop devices for disks. These things are not
-//! what they are at the reader's, and nothing else:
-//! - What the page marks as not in the test: packages, the compiler and the clock.
-//! - The CA is `pebble`, outside. The cluster file gets its URL and its root in place of the public CA's URL.
-//! - The programs are those that cargo built for the tests: `make tarball` finds them by its variable `BUILT`.
-//! - Rspamd is played by `clients/rspamd.py`, and for Unbound no name exists. `chaos filters` runs the real one with the settings of the page.
-//! - DNS is `/etc/hosts`. `outside` is the other end of the wire, which no node's firewall knows.
-//! - `systemctl`, `journalctl`, `ssh` and `scp` are played by `chaos-tests/machines/bin`. The first of them runs the unit's
-//!   `ExecStart` as its user with its capabilities, limits and writable paths, waits for it to say that it is ready, and starts
-//!   it again as `Restart` says; a killed node it leaves alone.
+//! The machines are namespaces on this host (`chaos_tests::machines`), with loop devices for disks. These are the only
+//! differences from a real installation:
+//! - The steps that the page marks as not in the test are skipped: packages, the compiler and the clock.
+//! - The CA is `pebble`, on the outside host. The cluster file gets its URL and its root instead of the public CA's URL.
+//! - The programs are those that cargo built for the tests: `make tarball` finds them through its variable `BUILT`.
+//! - `clients/rspamd.py` stands in for Rspamd, and Unbound resolves no names. `chaos filters` runs the real Rspamd with the
+//!   page's settings.
+//! - DNS is `/etc/hosts`. `outside` is an external host that no node's firewall knows.
+//! - `chaos-tests/machines/bin` has stand-ins for `systemctl`, `journalctl`, `ssh` and `scp`. Its `systemctl` runs the unit's
+//!   `ExecStart` with the unit's user, capabilities, limits and writable paths, waits for the ready notification, and restarts it
+//!   as `Restart` says. It does not restart a killed node.
 
 use std::path::Path;
 
@@ -20,9 +21,9 @@ use serde_json::Value;
 
 use crate::pebble::Pebble;
 
-/// Set on a machine that may make no namespaces, this leaves the test out.
+/// Set this environment variable to skip the test on a machine that cannot create namespaces.
 const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
-/// What the page gives its machines.
+/// The machines that the page describes.
 const MACHINES: [Shape; 3] = [
     Shape {
         name: "n1",
@@ -41,11 +42,11 @@ const MACHINES: [Shape; 3] = [
     },
 ];
 const ACCOUNT: &str = "ann@example.org";
-/// As it is typed, and again.
+/// The password and its confirmation, as typed.
 const PASSWORD: &str = "all along the watchtower\nall along the watchtower\n";
-/// What may be left out: programs that need a package server, a time server, the world.
+/// Commands that may be skipped: they need a package server, a time server or the internet.
 const MAY_BE_LEFT_OUT: [&str; 5] = ["apt-get", "chronyc", "curl", ".", "git"];
-/// What is done on the machines, in this order.
+/// The pages that are run on the machines, in this order.
 const PAGES: [&str; 3] = [
     "docs/admin/quickstart.md",
     "docs/admin/operate.md",
@@ -53,7 +54,7 @@ const PAGES: [&str; 3] = [
 ];
 /// A clone of the repository, as far as installing needs it.
 const CLONE: &str = "mkdir holdfast && cd /source && cp -r Makefile packaging docs *.md LICENSE ~/holdfast/";
-/// In place of the packages that filter.
+/// Stands in for the filter packages.
 const FILTERING: &str = r#"
 printf '%s\n' server: 'chroot: ""' 'pidfile: ""' 'local-zone: "." static' >/etc/unbound/alone.conf
 /usr/sbin/unbound -c /etc/unbound/alone.conf </dev/null
@@ -61,9 +62,9 @@ setsid -w python3 -B /source/chaos-tests/clients/rspamd.py </dev/null >/dev/null
 "#;
 /// How the page names the public CA.
 const PUBLIC_CA: &str = "directory = \"https://acme-v02.api.letsencrypt.org/directory\"";
-/// Where the machines have the certificate that vouches for the URL of `pebble`.
+/// The path on the machines of the trust anchor for the URL of `pebble`.
 const PEBBLE_ROOT: &str = "/etc/pebble.pem";
-/// Only the port for servers, for submission and for IMAP over TLS answer to strangers.
+/// Checks that outside hosts can reach only the ports for server-to-server SMTP, submission and IMAP over TLS.
 const LOOK_AT_PORTS: &str = r#"
 for port in 25 465 993; do
     timeout 60 bash -c "true </dev/tcp/192.0.2.11/$port"
@@ -75,7 +76,7 @@ for port in 90 91 143; do
     fi
 done
 "#;
-/// What the unit leaves the node of its rights, and what it told of itself.
+/// Shows the privileges that the unit leaves the node, and the node's status notifications.
 const LOOK_AT_NODE: &str = r#"
 pid=$(cat /var/lib/holdfast/pid)
 user=$(id -u holdfast)
@@ -126,7 +127,7 @@ fn the_quickstart_leads_from_bare_disks_to_mail_that_outlives_a_machine() {
     evening.lose_a_machine();
 }
 
-/// The machines, with a public CA that everybody outside trusts.
+/// The machines, with a public CA that all outside clients trust.
 struct Evening {
     world: World,
     pebble: Pebble,
@@ -156,7 +157,7 @@ impl Evening {
         Self { world, pebble }
     }
 
-    /// Does as a block says; gives what was shown.
+    /// Runs a block and returns its output.
     fn walk(&self, block: &Block) -> String {
         if let Some(reason) = &block.left_out {
             let beyond = block.beyond(&MAY_BE_LEFT_OUT);
@@ -200,7 +201,7 @@ impl Evening {
         }
     }
 
-    /// A phone reads the same at another machine once one is gone, and mail still goes in.
+    /// After one machine is lost, a phone reads the same mail at another, and delivery still works.
     fn lose_a_machine(&self) {
         self.phone("192.0.2.11", "send before");
         let before = self.read("192.0.2.11");

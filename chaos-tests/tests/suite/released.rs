@@ -1,6 +1,6 @@
-//! This program opens whole what released programs have stored, and goes on with it, at the level of the release and at the highest
-//! one. `chaos-tests/released` has an archive
-//! of each release and, beside it, what people and their administrator could remember (`chaos-tests/clients/record.py`).
+//! Checks that this program fully reads the data that released programs stored, and continues with it, at the release's level and
+//! at the highest one. `chaos-tests/released` has an archive of each release, and beside it a record of what users and the
+//! administrator could see (`chaos-tests/clients/record.py`).
 
 mod backups;
 mod rebuilt;
@@ -38,7 +38,7 @@ fn done(ended: &Output) {
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
 }
 
-/// Gives nodes and administrator new certificates. The archive outlives its own; its CA is valid for twenty years.
+/// Issues new certificates to the nodes and the administrator. Those in the archive expire, but its CA is valid for twenty years.
 fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
     let issue = |arguments: &[&str], places: &[PathBuf]| {
         let new = tempfile::tempdir().expect("a directory can be made");
@@ -64,7 +64,7 @@ fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
     }
 }
 
-/// The operator's tool tells every row that it told before, but for those of commands that begin with `changed`.
+/// Checks that the operator's tool still prints every recorded row, except those of commands that begin with `changed`.
 fn assert_told(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) {
     let mut commands: BTreeSet<_> = recorded.rows.iter().map(|(command, _)| command).collect();
     commands.retain(|command| !changed.contains(&command[0].as_str()));
@@ -80,7 +80,7 @@ fn assert_told(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) {
     }
 }
 
-/// Everybody finds all mail at every node.
+/// Checks that every user finds all mail at every node.
 fn assert_remembered(cluster: &Cluster, people: &BTreeSet<&str>, facts: &BTreeSet<String>) {
     let compare = |place: &Place| {
         let found = Python::remember(place, people);
@@ -99,7 +99,7 @@ fn assert_remembered(cluster: &Cluster, people: &BTreeSet<&str>, facts: &BTreeSe
     });
 }
 
-/// Whoever was locked out or removed is not let in, and then is.
+/// Checks that disabled and removed accounts cannot log in, then reinstates them and checks that they can.
 fn let_everybody_in(cluster: &Cluster, recorded: &Recorded) {
     let address = |row: &Value| row["addresses"][0].as_str().expect("an address").to_owned();
     let locked = recorded
@@ -119,7 +119,7 @@ fn let_everybody_in(cluster: &Cluster, recorded: &Recorded) {
     }
 }
 
-/// A delivery that waited for room is waiting still. After five days it is given up, and the postmaster is told.
+/// Checks that a delivery that was waiting for space is still queued. After five days it expires, and the postmaster is notified.
 fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
     let postmaster = recorded
         .rows_of("policy show")
@@ -152,7 +152,7 @@ fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
     }
 }
 
-/// A new message in each mailbox gets the UID that was announced. A full account takes only drafts and sent mail.
+/// A new message in each mailbox gets the announced UID. A full account accepts only drafts and sent mail.
 fn append_everywhere(cluster: &Cluster, recorded: &Recorded) {
     for person in recorded.people() {
         let mut session = Imap::log_in(cluster.port(2, 143), person, PASSWORD).expect("it lets in");
@@ -202,7 +202,7 @@ fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
     session.quit().expect("an orderly end");
 }
 
-/// Brings the highest level into force.
+/// Raises the cluster to the highest level.
 fn raise(cluster: &Cluster) {
     let keys = || {
         let known = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
@@ -224,13 +224,13 @@ fn assert_goes_on(archive: &Path) {
     renew_certificates(&cluster, &recorded.recovery_key);
     cluster.start_demo();
 
-    // What waits does not wait for ever.
+    // Queued mail expires eventually.
     assert_told(&cluster, &recorded, &["queue"]);
     assert_not_forgotten(&cluster, &recorded);
     let_everybody_in(&cluster, &recorded);
     assert_remembered(&cluster, &people, &recorded.facts);
 
-    // `days.py` has left a shelf drained, and the cluster rises only when all is in order.
+    // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
     done(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
     raise(&cluster);
     // Accounts were enabled and restored.
@@ -259,7 +259,7 @@ fn what_each_release_has_stored_is_whole_and_goes_on() {
     archives(&dir).iter().for_each(|archive| assert_goes_on(archive));
 }
 
-/// Larger archives, where somebody has put them beside the project, with a program that tells what is in them.
+/// Tests larger archives, if they are present beside the project, with a program that lists their contents.
 #[test]
 fn what_is_kept_beside_the_project_is_whole() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/released");
@@ -273,7 +273,7 @@ fn what_is_kept_beside_the_project_is_whole() {
         let mut cluster = Cluster::unpack(&archive);
         cluster.start_demo();
         let compare = |cluster: &Cluster| {
-            // One after the other: a maildrop is open in one session at a time.
+            // Run sequentially, because only one session at a time can open a maildrop.
             for node in cluster.nodes() {
                 let ports = [143, 110].map(|port| cluster.port(node, port).to_string());
                 let told = Command::new(dir.join("describe")).args(ports).arg(&accounts).output();

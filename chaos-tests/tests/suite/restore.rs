@@ -1,4 +1,5 @@
-//! Mail comes back from the archive: a forgotten folder into the running cluster, and what a faulty archive has into a new one.
+//! Restores mail from the archive: a folder purged with `mailbox forget` into the running cluster, and the contents of a faulty
+//! archive into a new cluster.
 
 use std::fs;
 use std::path::PathBuf;
@@ -83,7 +84,7 @@ fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
     let all: Value = serde_json::from_slice(&all.stdout).unwrap();
     assert!(all["messages"] == 2 && all["accounts"][1].is_object(), "{all}");
 
-    // An account that is gone is found as it was. Who has taken over its address does not get its mail.
+    // A removed account is found as it was. An account that has taken over its address does not get its mail.
     done(&["account", "remove", USER]);
     done(&["account", "address", "add", "user2@demo.test", USER]);
     assert_refused(&["--at", &at], "--to");

@@ -1,4 +1,5 @@
-//! Strangers write to a site that checks senders. OpenDKIM and dkimpy sign and seal their messages, and unbound serves their records.
+//! Unauthenticated clients send to a site that verifies senders. OpenDKIM and dkimpy sign and seal their messages, and unbound
+//! serves their records.
 
 use chaos_tests::machines::{are_left_out, play};
 

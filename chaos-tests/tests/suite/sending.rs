@@ -1,4 +1,4 @@
-//! Mail for another site arrives although the node that sends it is killed. `chaos sending` has the harms that take minutes.
+//! Outbound mail arrives although the sending node is killed. `chaos sending` has the faults that take minutes.
 
 use chaos_tests::sending::{self, Harm};
 

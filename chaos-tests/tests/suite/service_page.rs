@@ -1,6 +1,6 @@
-//! The service page, the self-test and the settings of mail programs, as curl, openssl and Python see them.
+//! Tests the service page, the self-test and the mail client settings with curl, openssl and Python.
 //!
-//! A node keeps what it has measured for some seconds. So each fault is looked at through a node that has not measured yet.
+//! A node caches its measurements for some seconds. Each fault is therefore checked through a node that has not measured yet.
 
 use std::fs;
 use std::process::Command;
@@ -16,7 +16,7 @@ parts = plistlib.load(open(sys.argv[1], 'rb'))['PayloadContent']
 print([part['PayloadType'] for part in parts], parts[-1]['EmailAddress'], parts[-1]['IncomingMailServerPortNumber'])
 ";
 
-/// What a program prints that has to succeed. It runs in the cluster's directory.
+/// Runs a program that must succeed in the cluster's directory, and returns its output.
 fn run(cluster: &Cluster, line: &str, more: &[&str]) -> String {
     let mut words = line.split(' ');
     let mut command = Command::new(words.next().expect("a program"));
@@ -263,7 +263,7 @@ fn i33_the_page_and_the_tool_show_what_a_client_would_find() {
     if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
         return;
     }
-    // A test has a thread of its own, and the network ends with it.
+    // Each test has its own thread, and the network ends with it.
     let network = OwnNetwork::enter();
     let mut cluster = Cluster::start(Shape::SMALL);
     programs_find_their_settings_and_learn_nothing_about_accounts(&cluster);

@@ -1,4 +1,4 @@
-//! A demo writes to another site through `--relay`. There OpenDKIM and dkimpy verify each signature, with the keys that the demo
+//! A demo sends to another site through `--relay`. There OpenDKIM and dkimpy verify each signature with the keys that the demo
 //! serves.
 
 use chaos_tests::machines::{are_left_out, play};

@@ -1,4 +1,4 @@
-//! The short, seeded part of the simulation that every run of the suite includes; `make simulate` has the long one.
+//! The short, seeded simulation that every run of the suite includes. `make simulate` runs the long version.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -130,7 +130,7 @@ fn a_shelf_that_had_better_not_lead_hands_over_once_and_to_a_better_one() {
     }
 }
 
-/// Three nodes on which all is well, and has been for a while.
+/// Starts three nodes and lets them run healthy for a while.
 async fn at_rest(seed: u64, groups: u32) -> Arc<World> {
     let shape = Shape {
         groups,
@@ -144,7 +144,7 @@ async fn at_rest(seed: u64, groups: u32) -> Arc<World> {
     world
 }
 
-/// Who leads each group, by the latest term.
+/// Returns each group's leader in its latest term.
 fn leaders(world: &World) -> BTreeMap<GroupId, ReplicaId> {
     let running = world.machines.iter().filter_map(|machine| machine.replicator());
     let replicas = running.flat_map(|(_, replicator)| replicator.status());
@@ -161,7 +161,7 @@ fn groups_that_nobody_asks_anything_keep_their_leaders_and_share_frames() {
         let (led, calls) = (leaders(&world), world.network.calls(Class::Vote));
         simulation::sleep(Duration::from_secs(10)).await;
         assert_eq!((led.len(), &led), (60, &leaders(&world)));
-        // Almost 600 are signs of life, and 120 are roll calls. They stand for 2,400 heartbeats.
+        // Almost 600 are liveness messages, and 120 are roll calls. They replace 2,400 heartbeats.
         let calls = world.network.calls(Class::Vote) - calls;
         assert!((600..800).contains(&calls), "{calls} calls in ten seconds");
     });
@@ -193,7 +193,8 @@ fn a_follower_that_misses_the_roll_call_does_not_unseat_the_leader() {
     simulation::run(705, async {
         let world = at_rest(705, 1).await;
         let (led, (_, others)) = (leaders(&world), leading_first(&world));
-        // Short enough for its node not to count as dead. It starts without a leader, and would get the votes of those that rest.
+        // The downtime is too short for the node to count as dead. The replica starts without a leader, and would get the votes
+        // of the idle replicas.
         world.crash(others[0], Crash::KeepAll);
         world.start(others[0]).await.expect("it starts");
         for _ in 0..100 {
@@ -226,7 +227,7 @@ fn d6_a_leader_that_was_replaced_unawares_confirms_no_read() {
             let world = at_rest(seed, 1).await;
             let (group, (old, others)) = (world.groups[0].group, leading_first(&world));
             let [at_old, at_other] = [old, others[0]].map(|machine| machine.replicator().expect("it runs").1);
-            // The others choose a new leader at once. The old one hears nothing of it, and still takes them for alive.
+            // The others elect a new leader at once. The old one does not learn of that, and still considers them alive.
             at_old.set_unfit_shelves(old.disks.iter().map(|(shelf, _)| *shelf).collect());
             others.iter().for_each(|other| world.network.cut(other.id, old.id));
             while !others.iter().any(|other| other.runs(leaders(&world)[&group])) {
@@ -260,7 +261,7 @@ fn a_leader_that_ends_without_a_word_is_missed() {
     });
 }
 
-/// At every moment of an election: with some votes, with all of them, and with the first entry on its way.
+/// Covers every stage of an election: with some votes, with all of them, and with the first entry in flight.
 #[test]
 fn a_node_that_dies_while_a_leader_is_elected_leaves_nobody_to_wait_for_a_timer() {
     simulation::run(703, async {
@@ -272,7 +273,7 @@ fn a_node_that_dies_while_a_leader_is_elected_leaves_nobody_to_wait_for_a_timer(
             let machine_of = |place: ReplicaPlace| world.machines.iter().find(|machine| machine.id == place.node);
             let place = leading[0].1;
             let (_, replicator) = machine_of(place).and_then(Machine::replicator).expect("it runs");
-            // One of the others is to lead.
+            // Make one of the others lead.
             replicator.set_unfit_shelves(vec![place.shelf]);
             simulation::sleep(Duration::from_millis(ms)).await;
             world.crash(machine_of(others[victim].1).expect("it is there"), Crash::KeepAll);
@@ -302,7 +303,7 @@ fn followers_hear_with_the_next_entry_what_is_committed() {
             let appended = client::append(&replicator, world.groups[0].group, 1, value, false).await;
             appended.expect("all is well");
         }
-        // Signs of life and heartbeats. To tell both followers after each write would take 600 more.
+        // Liveness messages and heartbeats. Notifying both followers after each write would take 600 more.
         let calls = world.network.calls(Class::Vote) - calls;
         assert!(calls < WRITES, "{calls} calls");
     });
@@ -316,7 +317,7 @@ fn a_seed_makes_a_run() {
     assert_ne!(once.digest, sim::run(8, Shape::THREE_NODES).expect("holds").digest);
 }
 
-/// Seeds for rules that are taken out.
+/// Seeds for the runs with a disabled rule.
 const SEEDS: std::ops::Range<u64> = 600..602;
 
 fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) -> Result<Report, Violation>) {

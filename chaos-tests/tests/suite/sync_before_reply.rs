@@ -1,4 +1,4 @@
-//! An acknowledgement is durable on a majority: the calls to the kernel that lie between the end of a message and its
+//! Checks that an acknowledged message is durable on a majority. It traces the system calls between the end of a message and its
 //! `250`, over SMTP and LMTP.
 
 use std::path::PathBuf;
@@ -7,7 +7,7 @@ use chaos_tests::process::client::{Dialect, Smtp};
 use chaos_tests::process::{Cluster, Shape};
 use chaos_tests::trace::{Call, Tracer, acknowledgements, may_trace, shelves_with};
 
-/// Set on a machine on which no process may look at another, this leaves the test out.
+/// Set this environment variable to skip the test on a machine that does not allow ptrace.
 const EXCEPTION: &str = "HOLDFAST_WITHOUT_PTRACE";
 /// A majority of three replicas.
 const SHELVES_AT_LEAST: usize = 2;
@@ -27,7 +27,7 @@ fn a_message_is_synced_on_two_shelves_between_its_end_and_the_reply() {
     }
     let mut cluster = Cluster::start(Shape::SMALL);
     let tracer = Tracer::restart(&mut cluster);
-    // Whoever is told to try later is sent more replies than there are messages.
+    // A temporary failure would cause more replies than there are messages.
     cluster.wait_until_whole();
     let smtp = send(&cluster, Dialect::Smtp, 1, 25);
     let lmtp = send(&cluster, Dialect::Lmtp, 2, 24);
@@ -39,7 +39,7 @@ fn a_message_is_synced_on_two_shelves_between_its_end_and_the_reply() {
     ensure_synced(&calls, cluster.port(2, 24), &lmtp, &shelves);
 }
 
-/// Delivers messages one after the other; gives what is in each of them and in nothing else.
+/// Delivers messages sequentially. Returns the unique marker of each.
 fn send(cluster: &Cluster, dialect: Dialect, node: u16, standard_port: u16) -> Vec<String> {
     let mut session = Smtp::connect(cluster.port(node, standard_port), dialect).expect("the node listens");
     let markers: Vec<String> = (1..=MESSAGES)

@@ -1,5 +1,5 @@
-//! An upgrade as administrators do it, node by node under load, with a way back until it is finished. `make upgrade-test` does the
-//! same with programs of an older commit.
+//! A rolling upgrade under load, as administrators do it, with rollback possible until it is finished. `make upgrade-test` does
+//! the same with the programs of an older commit.
 
 use chaos_tests::upgrade;
 

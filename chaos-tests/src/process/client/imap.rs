@@ -1,4 +1,4 @@
-//! IMAP4rev1 (RFC 3501), as far as tests need it: literals whole, data items found by their names.
+//! A minimal IMAP4rev1 (RFC 3501) client for tests. It reads literals whole and finds data items by name.
 
 use super::{Trouble, Wire, patiently};
 
@@ -6,7 +6,7 @@ use super::{Trouble, Wire, patiently};
 pub struct Imap {
     wire: Wire,
     tag: u32,
-    /// Data that nobody has asked for, since it was last looked at.
+    /// Unsolicited responses received since the last check.
     news: Vec<Response>,
 }
 
@@ -41,7 +41,7 @@ pub struct Fetched {
     pub octets: Vec<u8>,
 }
 
-/// A response with its literals taken out; their sizes still stand in the text.
+/// A response with its literals extracted. Their sizes remain in the text.
 #[derive(Clone, Debug)]
 struct Response {
     text: String,
@@ -49,18 +49,18 @@ struct Response {
 }
 
 impl Imap {
-    /// Logs in, and tries again for as long as the server says that it cannot look at passwords for now.
+    /// Logs in, and retries while the server reports that authentication is temporarily unavailable.
     ///
     /// # Errors
-    /// When the server is not there, or does not let us in.
+    /// When the server is unreachable or rejects the login.
     pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
         patiently(Trouble::is_temporary, || Self::log_in_once(port, user, password))
     }
 
-    /// Logs in at the first attempt.
+    /// Logs in without retrying.
     ///
     /// # Errors
-    /// When the server is not there, or does not let us in.
+    /// When the server is unreachable or rejects the login.
     pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
         let mut session = Self {
             wire: Wire::connect(port)?,
@@ -101,7 +101,7 @@ impl Imap {
         format!("t{}", self.tag)
     }
 
-    /// Sends a command; its untagged data, and the words of its `OK`.
+    /// Sends a command. Returns its untagged responses and the text of its `OK`.
     fn command(&mut self, command: &str) -> Result<(Vec<Response>, String), Trouble> {
         let tag = self.next_tag();
         self.wire.send(format!("{tag} {command}\r\n").as_bytes())?;
@@ -135,10 +135,10 @@ impl Imap {
         Ok(responses.into_iter().map(|response| response.text + "\n").collect())
     }
 
-    /// Does nothing.
+    /// Sends NOOP.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn noop(&mut self) -> Result<(), Trouble> {
         self.command("NOOP").map(drop)
     }
@@ -146,7 +146,7 @@ impl Imap {
     /// Opens a mailbox.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn select(&mut self, mailbox: &str) -> Result<Selected, Trouble> {
         let (data, _) = self.command(&format!("SELECT {mailbox}"))?;
         let find = |what: &dyn Fn(&str) -> Option<u32>| data.iter().find_map(|response| what(&response.text));
@@ -161,10 +161,10 @@ impl Imap {
         selected().ok_or_else(|| Trouble::Nonsense(format!("SELECT: {data:?}")))
     }
 
-    /// Appends a message, with a literal that waits for the server's consent or with one that does not (RFC 7888).
+    /// Appends a message, with a synchronizing literal if `waits`, and a non-synchronizing one otherwise (RFC 7888).
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn append(&mut self, mailbox: &str, flags: &str, message: &[u8], waits: bool) -> Result<Appended, Trouble> {
         let tag = self.next_tag();
         let plus = if waits { "" } else { "+" };
@@ -190,10 +190,10 @@ impl Imap {
     /// Fetches UID, FLAGS and a body section, such as `BODY.PEEK[]`, of messages by their UIDs.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn fetch(&mut self, uids: &str, section: &str) -> Result<Vec<Fetched>, Trouble> {
         let (data, _) = self.command(&format!("UID FETCH {uids} (UID FLAGS {section})"))?;
-        // News of flags has no literal.
+        // An unsolicited flag update has no literal.
         let is_asked = |response: &Response| response.text.contains(" FETCH (") && !response.literals.is_empty();
         let rows = data.into_iter().filter(is_asked);
         rows.map(Response::fetched).collect()
@@ -202,15 +202,15 @@ impl Imap {
     /// Changes flags of a message: `change` is `+FLAGS (\Seen)`, for instance.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn store(&mut self, uid: u32, change: &str) -> Result<(), Trouble> {
         self.command(&format!("UID STORE {uid} {change}")).map(drop)
     }
 
-    /// Moves a message (RFC 6851); says where it is then.
+    /// Moves a message (RFC 6851) and returns its new location.
     ///
     /// # Errors
-    /// As of each command; [`Trouble::Nonsense`] when the server moved nothing.
+    /// When the command fails; [`Trouble::Nonsense`] when the server moved nothing.
     pub fn move_to(&mut self, uid: u32, mailbox: &str) -> Result<Appended, Trouble> {
         let (data, words) = self.command(&format!("UID MOVE {uid} {mailbox}"))?;
         let texts = data
@@ -232,16 +232,16 @@ impl Imap {
     /// Removes a message (RFC 4315).
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn expunge(&mut self, uid: u32) -> Result<(), Trouble> {
         self.store(uid, "+FLAGS.SILENT (\\Deleted)")?;
         self.command(&format!("UID EXPUNGE {uid}")).map(drop)
     }
 
-    /// Begins to idle (RFC 2177).
+    /// Enters IDLE (RFC 2177).
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn idle(&mut self) -> Result<(), Trouble> {
         let tag = self.next_tag();
         self.wire.send(format!("{tag} IDLE\r\n").as_bytes())?;
@@ -255,10 +255,10 @@ impl Imap {
         }
     }
 
-    /// Waits, while it idles, until it is told that the mailbox has at least so many messages.
+    /// Waits in IDLE until the server reports at least `at_least` messages.
     ///
     /// # Errors
-    /// [`Trouble::Gone`] when nothing is said for too long.
+    /// [`Trouble::Gone`] on a timeout.
     pub fn wait_for_exists(&mut self, at_least: u32) -> Result<(), Trouble> {
         let is_told = |response: &Response| exists(&response.text).is_some_and(|exists| exists >= at_least);
         if self.news.drain(..).any(|response| is_told(&response)) {
@@ -268,10 +268,10 @@ impl Imap {
         Ok(())
     }
 
-    /// Ends idling.
+    /// Leaves IDLE.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn done(&mut self) -> Result<(), Trouble> {
         self.news.clear();
         self.wire.send(b"DONE\r\n")?;
@@ -279,10 +279,10 @@ impl Imap {
         self.ended(&tag).map(drop)
     }
 
-    /// Takes leave.
+    /// Logs out.
     ///
     /// # Errors
-    /// When the server does not.
+    /// When the server does not confirm the logout.
     pub fn log_out(mut self) -> Result<(), Trouble> {
         match self.command("LOGOUT") {
             Err(Trouble::Bye(_)) => Ok(()),

@@ -1,8 +1,8 @@
-//! Small mail clients over std sockets, for tests that have to know exactly what a server has answered and what it has
-//! not. Other people's clients hide that.
+//! Small mail clients over std sockets, for tests that must know exactly what a server has and has not answered. Third-party
+//! clients hide that.
 //!
-//! Invariant: a connection that ended, a reply that did not come, and a refusal are kept apart: after the first two a
-//! command may have taken effect.
+//! Invariant: the clients distinguish a closed connection, a missing reply and a rejection. After the first two, the command may
+//! have taken effect.
 
 mod imap;
 mod pop3;
@@ -19,19 +19,19 @@ pub use smtp::{Dialect, Smtp, Taken};
 
 use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, LOOK_EVERY, PATIENCE, REPLY_WITHIN};
 
-/// Why a command has no good end.
+/// Why a command failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Trouble {
     /// The connection ended, or no reply came in time.
     #[error("the connection ended: {0}")]
     Gone(String),
-    /// The server said good-bye.
+    /// The server announced that it is closing the session.
     #[error("the server said {0:?}")]
     Bye(String),
-    /// The server refused, in these words.
+    /// The server rejected the command with this text.
     #[error("refused: {0:?}")]
     Refused(String),
-    /// No client could make sense of it.
+    /// The server's reply is invalid.
     #[error("nonsense from the server: {0:?}")]
     Nonsense(String),
 }
@@ -53,11 +53,11 @@ impl From<std::io::Error> for Trouble {
     }
 }
 
-/// Tries again for as long as what went wrong `is_for_now`, as people do whom a busy server asks to: that it takes so long is
-/// up to the machine.
+/// Retries while `is_for_now` classifies the error as temporary, as users of a busy server do. How long that lasts depends on the
+/// machine.
 ///
 /// # Errors
-/// What went wrong for good, or last when patience ended.
+/// A permanent error, or the last temporary one at the timeout.
 pub fn patiently<T, E>(is_for_now: impl Fn(&E) -> bool, mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
     let deadline = Instant::now() + PATIENCE;
     loop {
@@ -68,7 +68,7 @@ pub fn patiently<T, E>(is_for_now: impl Fn(&E) -> bool, mut attempt: impl FnMut(
     }
 }
 
-/// Lines in, lines out.
+/// A line-oriented connection.
 struct Wire {
     stream: BufReader<TcpStream>,
 }
@@ -88,7 +88,7 @@ impl Wire {
         Ok(self.stream.get_mut().write_all(bytes)?)
     }
 
-    /// A line without its end.
+    /// Reads a line, without its line ending.
     fn line_bytes(&mut self) -> Result<Vec<u8>, Trouble> {
         let mut line = Vec::new();
         self.stream.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut line)?;
@@ -113,7 +113,7 @@ impl Wire {
     }
 }
 
-/// With a dot more before each that begins a line, and the line that ends it all (RFC 5321 section 4.5.2).
+/// Dot-stuffs a message and appends the terminating line (RFC 5321 section 4.5.2).
 fn dotted(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len() + message.len() / 32 + 3);
     for line in message.split_inclusive(|byte| *byte == b'\n') {

@@ -6,20 +6,20 @@ use super::{Trouble, Wire, patiently};
 pub struct Pop3(Wire);
 
 impl Pop3 {
-    /// Logs in, and tries again for as long as the server says that it cannot for now, or says nothing: without an answer
-    /// of the maildrop's group it closes.
+    /// Logs in, and retries while the server reports a temporary failure or does not reply. The server closes the connection if
+    /// the maildrop's group does not answer.
     ///
     /// # Errors
-    /// When the server does not let us in, or is not there in the end.
+    /// When the server rejects the login, or stays unreachable.
     pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
         let is_for_now = |trouble: &Trouble| trouble.is_temporary() || matches!(trouble, Trouble::Gone(_));
         patiently(is_for_now, || Self::log_in_once(port, user, password))
     }
 
-    /// Logs in at the first attempt.
+    /// Logs in without retrying.
     ///
     /// # Errors
-    /// When the server is not there, or does not let us in.
+    /// When the server is unreachable or rejects the login.
     pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
         let mut session = Self(Wire::connect(port)?);
         session.reply()?;
@@ -42,7 +42,7 @@ impl Pop3 {
         self.reply()
     }
 
-    /// The lines after a good reply, up to the dot, as they are without the dots that stand for dots.
+    /// Returns the lines of a successful multi-line reply, with dot-stuffing removed.
     fn lines(&mut self, command: &str) -> Result<Vec<Vec<u8>>, Trouble> {
         self.ask(command)?;
         let mut lines = Vec::new();
@@ -59,7 +59,7 @@ impl Pop3 {
     /// The unique id of every message, by its number.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn uidl(&mut self) -> Result<Vec<(u32, String)>, Trouble> {
         let row = |line: &Vec<u8>| {
             let line = String::from_utf8_lossy(line);
@@ -74,7 +74,7 @@ impl Pop3 {
     /// A whole message.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn retrieve(&mut self, number: u32) -> Result<Vec<u8>, Trouble> {
         Ok(joined(&self.lines(&format!("RETR {number}"))?))
     }
@@ -82,7 +82,7 @@ impl Pop3 {
     /// The header of a message.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn header(&mut self, number: u32) -> Result<Vec<u8>, Trouble> {
         Ok(joined(&self.lines(&format!("TOP {number} 0"))?))
     }
@@ -90,7 +90,7 @@ impl Pop3 {
     /// Marks a message to be deleted.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn delete(&mut self, number: u32) -> Result<(), Trouble> {
         self.ask(&format!("DELE {number}")).map(drop)
     }
@@ -98,7 +98,7 @@ impl Pop3 {
     /// Ends the session: what was marked is deleted once this is `Ok`.
     ///
     /// # Errors
-    /// As of each command.
+    /// When the command fails.
     pub fn quit(mut self) -> Result<(), Trouble> {
         self.ask("QUIT").map(drop)
     }

@@ -2,7 +2,7 @@
 
 use super::{Trouble, Wire, dotted};
 
-/// Which of the two.
+/// The protocol: SMTP or LMTP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Dialect {
     /// One reply for a message.
@@ -11,20 +11,20 @@ pub enum Dialect {
     Lmtp,
 }
 
-/// What became of a message for one recipient: the server's words after `250`, or why there are none.
+/// The outcome for one recipient: the reply text after `250`, or the error.
 pub type Taken = Result<String, Trouble>;
 
-/// A session that has said hello.
+/// A session after EHLO or LHLO.
 pub struct Smtp {
     wire: Wire,
     dialect: Dialect,
 }
 
 impl Smtp {
-    /// Connects and says hello.
+    /// Connects and sends EHLO or LHLO.
     ///
     /// # Errors
-    /// When the server is not there, or not willing.
+    /// When the server is unreachable or rejects the session.
     pub fn connect(port: u16, dialect: Dialect) -> Result<Self, Trouble> {
         let mut wire = Wire::connect(port)?;
         reply(&mut wire, "220")?;
@@ -39,14 +39,14 @@ impl Smtp {
     /// Logs in with the base64 text of AUTH PLAIN.
     ///
     /// # Errors
-    /// When the server refuses.
+    /// When the server rejects the login.
     pub fn log_in(&mut self, plain: &str) -> Result<(), Trouble> {
         self.wire.send(format!("AUTH PLAIN {plain}\r\n").as_bytes())?;
         reply(&mut self.wire, "235").map(drop)
     }
 
-    /// Sends a message, whose lines end with CR LF. One outcome for each recipient, in their order; they are one and the
-    /// same over SMTP.
+    /// Sends a message with CR LF line endings. Returns one outcome for each recipient, in order. Over SMTP all outcomes are the
+    /// same.
     pub fn deliver(&mut self, from: &str, to: &[String], message: &[u8]) -> Vec<Taken> {
         if let Err(trouble) = self.envelope(from, to) {
             return vec![Err(trouble); to.len()];
@@ -64,7 +64,7 @@ impl Smtp {
         outcomes
     }
 
-    /// Everything up to the data. A recipient that is refused is a message that is refused.
+    /// Sends everything before the message data. One rejected recipient fails the whole message.
     fn envelope(&mut self, from: &str, to: &[String]) -> Result<(), Trouble> {
         let mut ask = |command: String, code: &str| {
             self.wire.send(command.as_bytes())?;
@@ -83,17 +83,17 @@ impl Smtp {
         Err(trouble)
     }
 
-    /// Takes leave.
+    /// Sends QUIT.
     ///
     /// # Errors
-    /// When the server does not.
+    /// When the server does not confirm it.
     pub fn quit(mut self) -> Result<(), Trouble> {
         self.wire.send(b"QUIT\r\n")?;
         reply(&mut self.wire, "221").map(drop)
     }
 }
 
-/// A reply, all its lines; the text of the last one if it has the code.
+/// Reads a whole reply. Returns the text of its last line if it has the expected code.
 fn reply(wire: &mut Wire, code: &str) -> Result<String, Trouble> {
     loop {
         let line = wire.line()?;

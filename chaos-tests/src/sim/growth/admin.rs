@@ -1,6 +1,6 @@
-//! An administrator who changes nodes and shelves, by the commands that the product's tool has the directory apply.
+//! A simulated administrator that changes nodes and shelves with the directory commands that the product's tool uses.
 //!
-//! This one is impatient: it asks for a removal until the directory takes it, and wipes the disks in the same moment.
+//! It is impatient: it retries a removal until the directory accepts it, and wipes the disks immediately.
 
 use directory::{
     AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfTraits,
@@ -16,22 +16,22 @@ use crate::sim::world::{Machine, World};
 /// One step of a [`Change`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
-    /// A machine becomes a node, in the place of another one if that is named.
+    /// Adds a machine as a node, optionally replacing another one.
     AddNode(NodeId, Option<NodeId>),
     AddShelf(ReplicaPlace),
     Rebalance,
     /// Waits until the rebalance is over and has brought a replica there.
     AwaitShare(Part),
     Drain(Part),
-    /// Leaves the planner alone for a while, without a fault.
+    /// Lets the planner run for a while without a fault.
     Watch,
     Remove(Part),
-    /// An accident.
+    /// Destroys a part by accident.
     Lose(Part),
     ReplaceShelf(ReplicaPlace),
 }
 
-/// What a step is about.
+/// The target of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
     Node(NodeId),
@@ -111,7 +111,7 @@ fn described(id: ShelfId) -> AddedShelf {
 }
 
 impl Step {
-    /// Takes the step. Returns `false` if it is too early for that.
+    /// Performs the step. Returns `false` if it is too early.
     pub(super) fn take(self, world: &World, consent: Consent) -> bool {
         let (directory, rows) = (&world.directory, world.directory.rows());
         let (drained, accept_risk) = (true, consent == Consent::RiskyDrain);

@@ -1,7 +1,8 @@
-//! Nodes and shelves are added, drained, removed and replaced under clients. In each change, a fault strikes after every command
-//! and once at each step of a move. The directory, the planner and the steps are those of the product; [`super::strength`] watches.
+//! Adds, drains, removes and replaces nodes and shelves under load. In each change, a fault is injected after every command and
+//! once at each step of a move. The directory, the planner and the steps are the product's own. [`super::strength`] checks the
+//! groups.
 //!
-//! Invariant: an accident destroys a disk or machine only when all groups have recovered from the last one.
+//! Invariant: an accident destroys a disk or machine only after all groups have recovered from the previous one.
 
 mod admin;
 
@@ -29,18 +30,18 @@ const JOINT: &str = "at joint";
 const UNREPORTED: &str = "at unreported";
 const SUCCEEDED: &str = "at succeeded";
 
-/// When faults strike: after a command of the administrator, and at the steps of a move.
+/// When faults are injected: after a command of the administrator, and at the steps of a move.
 pub const MOMENTS: [&str; 8] = [ORDERED, PLANNED, MADE, BODIES, INSTALLED, JOINT, UNREPORTED, SUCCEEDED];
 
-/// Time between two looks: while a successor is being filled, and otherwise. The first is less than a round trip.
+/// Poll intervals: while a successor is being filled, and otherwise. The first is less than a round trip.
 const LOOKS: (Duration, Duration) = (Duration::from_millis(2), Duration::from_millis(50));
-/// Clients write for so long before the first change, so that a copy has bodies.
+/// Clients write for this long before the first change, so that there are bodies to copy.
 const FILLED_FOR: Duration = Duration::from_secs(3);
-/// In so long the planner has heard that all is well, and has planned.
+/// Enough time for the planner to learn that the cluster is healthy, and to plan.
 const WATCHED_FOR: Duration = Duration::from_secs(3);
 /// How long one change may take, faults included. After a successor was lost, the planner balances nothing for two minutes.
 const CHANGED_WITHIN: Duration = Duration::from_secs(600);
-/// Each node has room for a second replica of a group, so the planner could weaken one.
+/// Each node can hold a second replica of a group, so the planner could weaken a group.
 const SHAPE: Shape = Shape {
     nodes: 3,
     shelves: 2,
@@ -67,21 +68,21 @@ pub enum Change {
     ReplaceShelf,
 }
 
-/// What an administrator allows. Each risk takes a safety rule out.
+/// The risk that an administrator accepts. Each risk disables a safety rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Consent {
     /// Nothing may weaken a group.
     Safely,
     /// A drain has `--accept-risk`: replicas move to where they are less safe.
     RiskyDrain,
-    /// A removal has it: voters are given up before they have moved.
+    /// A removal has `--accept-risk`: voters are given up before they have moved.
     RiskyRemoval,
 }
 
-/// Runs one seed: every change once, in an order by the seed.
+/// Runs one seed: every change once, in an order that the seed determines.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run(seed: u64) -> Result<Report, Violation> {
     use Change::{AddNode, AddShelf, ExchangeNode, RemoveNode, RemoveShelf, ReplaceNode, ReplaceShelf};
     let mut changes = [
@@ -103,10 +104,10 @@ pub fn run(seed: u64) -> Result<Report, Violation> {
     run_changes(seed, &changes, Consent::Safely)
 }
 
-/// Runs one seed with these changes, of which no two are the same.
+/// Runs one seed with these changes, which must be distinct.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run_changes(seed: u64, changes: &[Change], consent: Consent) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(World::with_spares(seed, SHAPE, 3, 1));
@@ -140,31 +141,31 @@ pub fn run_changes(seed: u64, changes: &[Change], consent: Consent) -> Result<Re
     })
 }
 
-/// One change on its way.
+/// One change in progress.
 struct Course<'a> {
     world: &'a Arc<World>,
     strength: &'a mut Strength,
     faults: &'a mut BTreeMap<&'static str, usize>,
     consent: Consent,
-    /// What the administrator has still to do, and when the next of it.
+    /// The administrator's remaining steps, and when the next one is due.
     steps: VecDeque<Step>,
     step_at: Duration,
-    /// The moments at which no fault has struck yet.
+    /// The moments at which no fault has been injected yet.
     spared: BTreeSet<&'static str>,
-    /// The successors that were on their way at the last look.
+    /// The successors that were in progress at the last poll.
     arriving: Vec<Assignment>,
-    /// When the machines start and the network is mended.
+    /// When the machines restart and the network heals.
     mended_at: Option<Duration>,
 }
 
 impl Course<'_> {
-    /// Goes on until all steps are taken, and every group is as strong as before.
+    /// Runs until all steps are done and every group is as strong as before.
     async fn run(mut self) -> Result<(), Violation> {
         let (world, end) = (self.world, simulation::elapsed() + CHANGED_WITHIN);
         while simulation::elapsed() < end {
             let is_filled = self.arriving.iter().any(|row| row.stage == Stage::Joining);
             let is_close = !self.arriving.is_empty() && (is_filled || self.spared.contains(MADE));
-            // Clients cost most of the time, so they work while replicas move and now and then.
+            // Clients take most of the run time, so they work only while replicas move, and occasionally otherwise.
             let is_left_alone = world.random(if is_filled && self.mended_at.is_none() { 2 } else { 20 }) > 0;
             world.is_left_alone.store(is_left_alone, Ordering::Relaxed);
             simulation::sleep(if is_close { LOOKS.0 } else { LOOKS.1 }).await;
@@ -209,13 +210,14 @@ impl Course<'_> {
         }
     }
 
-    /// Now and then longer than the planner waits for a shelf that is away.
+    /// Returns a pause that is sometimes longer than the planner waits for an absent shelf.
     fn pause(&self) -> Duration {
         let ms_max = if self.world.random(8) == 0 { 12_000 } else { 2_000 };
         Duration::from_millis(self.world.random(ms_max))
     }
 
-    /// Strikes at a move that is at a step which was spared so far: its successor, the replica that leaves, or their leader.
+    /// Injects a fault into a move at a step that has had none yet. The target is the successor, the departing replica, or their
+    /// leader.
     fn strike_moves(&mut self, statuses: &[ReplicaStatus]) {
         let (world, rows) = (self.world, self.world.directory.rows());
         let arriving = rows.live().filter(|row| row.stage != Stage::Member);
@@ -240,7 +242,7 @@ impl Course<'_> {
 
     fn strike(&mut self, moment: &'static str, place: ReplicaPlace) {
         let (world, machine) = (self.world, self.world.machine(place.node));
-        // A crash takes the bodies that a copy has not flushed; a partition would not.
+        // A crash loses the bodies that a copy has not flushed; a partition would not.
         let kinds = if [BODIES, INSTALLED].contains(&moment) { 3 } else { 5 };
         let fault = match world.random(kinds) {
             0 => {
@@ -275,7 +277,8 @@ impl Course<'_> {
     }
 }
 
-/// Also ends the tasks that work the old shelves. A run has dozens of crashes, and idle ones would take most of its time.
+/// Crashes a machine and ends the tasks of its old shelves. A run has dozens of crashes, and idle tasks would take most of its
+/// time.
 fn crash(world: &World, machine: &Machine) {
     let running = machine.running();
     world.crash(machine, nemesis::some_crash(world));

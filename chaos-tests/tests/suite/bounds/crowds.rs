@@ -1,4 +1,4 @@
-//! Many clients, slow clients, and clients that guess: who behaves is served beside them.
+//! Many clients, slow clients, and password guessers. Well-behaved clients must still be served.
 
 use std::io::{BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};
@@ -12,28 +12,28 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
 use super::support::{A_WHILE, ALONE, Beside, MAIL_PORTS, Memory, RawImap, connect_from, line};
 
-/// Connections that do nothing.
+/// Idle connections.
 const IDLE: usize = 10_000;
-/// Those of one address: fewer than one client may have.
+/// Idle connections from one address: below the per-client limit.
 const IDLE_PER_ADDRESS: usize = 200;
-/// What one of them may cost a node, in bytes.
+/// Maximum node memory per idle connection, in bytes.
 const IDLE_BYTES_MAX: u64 = 32 << 10;
-/// What a node may take meanwhile for all else, in bytes: log-ins, write buffers.
+/// Maximum node memory growth for everything else, in bytes: logins, write buffers.
 const BESIDE_BYTES_MAX: u64 = 192 << 20;
-/// Connections that one address makes as fast as it can, until so many were turned away.
+/// One address connects as fast as it can until this many connections were rejected.
 const FLOOD: usize = 6_000;
-/// What one address may do: `connections_per_client_max` and `connections_per_client_per_second` by default.
+/// The limits for one address: the defaults of `connections_per_client_max` and `connections_per_client_per_second`.
 const AT_ONCE: f64 = 256.0;
 const PER_SECOND: f64 = 50.0;
 
-/// Addresses from which passwords are guessed, and connections of each that do so at once.
+/// Addresses that guess passwords, and the concurrent connections of each.
 const GUESSING_ADDRESSES: u8 = 2;
 /// See [`GUESSING_ADDRESSES`].
 const GUESSERS: u8 = 100;
-/// How long they do.
+/// How long they guess.
 const GUESSING_FOR: Duration = Duration::from_secs(20);
 
-/// Lets this process have a connection for each client that it plays.
+/// Raises the descriptor limit, so that this process can have a connection for each simulated client.
 fn raise_descriptors() {
     let wanted = u64::try_from(IDLE + 1_000).expect("a small number");
     let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).expect("it is known");
@@ -44,7 +44,7 @@ fn raise_descriptors() {
     setrlimit(Resource::RLIMIT_NOFILE, soft.max(wanted), hard).expect("it is allowed");
 }
 
-/// The first line, and the connection.
+/// Connects, and returns the greeting and the connection.
 fn greeted(address: Ipv4Addr, port: u16) -> (String, TcpStream) {
     let stream = connect_from(address, port).expect("it listens");
     let mut reader = BufReader::with_capacity(512, &stream);
@@ -80,7 +80,7 @@ fn idle(cluster: &Cluster, beside: &mut Beside) {
         open.push(stream);
     }
     beside.wait_for_rounds(3);
-    // One address more than its share: the last one, since on a slow machine the first connections have timed out by now.
+    // Exceed the limit of one address. Use the last one, since on a slow machine the first connections have timed out by now.
     let full = address(IDLE - 1);
     let more: Vec<_> = (0..100).map(|_| greeted(full, ports[0])).collect();
     let refused = more.iter().filter(|(line, _)| line.starts_with("421 ")).count();
@@ -112,7 +112,7 @@ fn flood(cluster: &Cluster) {
         .collect();
     let mut served = 0;
     while flooding.iter().any(|thread| !thread.is_finished()) {
-        // Within what it may itself.
+        // Stay within this address's own limit.
         if served < 200 {
             let (line, _) = greeted(good, port);
             assert!(line.starts_with("* OK"), "another address is told {line:?}");
@@ -158,7 +158,7 @@ fn retrieving(cluster: &Cluster, user: &str) -> TcpStream {
     stream
 }
 
-/// A session over TLS, through a program that takes no more than is read of it.
+/// A TLS session through a helper program that receives no more than the test reads from it.
 struct OverTls {
     program: Child,
     said: BufReader<ChildStdout>,
@@ -183,7 +183,7 @@ impl OverTls {
         told.write_all(octets).expect("it is taken");
     }
 
-    /// Reads up to a line that starts so.
+    /// Reads up to a line that begins with `start`.
     fn read_up_to(&mut self, start: &str) {
         loop {
             let line = line(&mut self.said).expect("it passes on what it hears");
@@ -215,7 +215,7 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
             slow.push(connect_from(Ipv4Addr::new(127, 0, 0, 2), cluster.port(1, port)).expect("it listens"));
         }
     }
-    // Readers of a message that is much larger than what sockets hold.
+    // Readers of a message that is much larger than the socket buffers.
     let mut writer = RawImap::log_in(&cluster, 1, "user1@demo.test");
     let message = [b"Subject: long\r\n\r\n".to_vec(), vec![b'x'; 20 << 20]].concat();
     writer
@@ -244,7 +244,7 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
     let begun = Instant::now();
     while begun.elapsed() < A_WHILE {
         for stream in &mut slow {
-            // A port that has had enough of it may close.
+            // The server may close the connection.
             let _ = stream.write(b"a");
         }
         readers.iter_mut().for_each(RawImap::read_one);
@@ -258,11 +258,11 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
     memory.assert_grew_less_than(BESIDE_BYTES_MAX);
 }
 
-/// Tries a wrong password over POP3, and returns what was answered.
+/// Tries a wrong password over POP3, and returns the reply.
 fn guess(port: u16, from: Ipv4Addr, user: &str) -> String {
     let (line, mut stream) = greeted(from, port);
     assert!(line.starts_with("+OK"), "{line:?}");
-    // The same one again would not count.
+    // A repeated password would not count as another failure.
     let password = stream.local_addr().expect("it is connected");
     write!(stream, "USER {user}\r\nPASS {password}\r\n").expect("it is taken");
     let mut said = String::new();
@@ -282,7 +282,7 @@ fn guessing_is_slowed_by_account_and_by_network_and_never_locks_the_owner_out() 
     let port = cluster.port(1, 110);
     let beside = Beside::start(&cluster, 1);
     let begun = Instant::now();
-    // At one account from five networks; and at names of nobody from a sixth.
+    // Guess one account from five networks, and unknown names from a sixth.
     let mut guessing: Vec<_> = (1..=5)
         .map(|number| {
             let from = Ipv4Addr::new(127, 0, 3, number);
@@ -293,7 +293,7 @@ fn guessing_is_slowed_by_account_and_by_network_and_never_locks_the_owner_out() 
         let from = Ipv4Addr::new(127, 0, 3, 9);
         (0..26).for_each(|number| drop(guess(port, from, &format!("nobody{number}@demo.test"))));
     }));
-    // Whoever owns the account gets in all the while.
+    // The account's owner can log in throughout.
     let mut log_ins = 0;
     while guessing.iter().any(|thread| !thread.is_finished()) {
         drop(RawImap::log_in(&cluster, 1, "user1@demo.test"));
@@ -337,7 +337,7 @@ fn a_hundred_connections_guess_hardly_faster_than_one_and_the_owner_gets_in_besi
         .into_iter()
         .map(|thread| thread.join().expect("its guesses are answered"));
     let looked_at: u32 = looked_at.sum();
-    // Twenty failures cost a network nothing; then eight guesses at a time wait for eight seconds at last.
+    // A network's first twenty failures are free. After that, eight guesses at a time eventually wait for eight seconds.
     let seconds = u32::try_from(begun.elapsed().as_secs()).expect("seconds");
     let allowed = u32::from(GUESSING_ADDRESSES) * (20 + 3 * 8 + seconds);
     assert!(

@@ -1,5 +1,5 @@
-//! Disks that fill up: growth is refused while most replicas have no room, deleting and reading go on, and all is well
-//! again once there is room (DESIGN D12).
+//! Disks that fill up. Growth is rejected while most replicas lack free space, deleting and reading continue, and the cluster
+//! recovers once space is available (DESIGN D12).
 
 use std::ffi::OsStr;
 use std::fmt::Display;
@@ -21,12 +21,12 @@ const THREE: Shape = Shape {
     groups: 1,
     accounts: 3,
 };
-/// Runs a program for which the directory in `$0` is a small file system of its own, with the same files.
+/// Runs a program with the directory in `$0` replaced by a small file system with the same files.
 const SMALL: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" &&
     mount -t tmpfs -o size=512m small "$0" && cp -a "$was/." "$0" && exec "$@""#;
 
-/// Runs a program for which the state directory in `$0` is a file system of its own without any room, with the same files
-/// and shelves. The pid file, which an orderly stop removes, would lend its room to the next one.
+/// Runs a program with the state directory in `$0` replaced by a full file system with the same files and shelves. The pid file,
+/// which a clean shutdown removes, would otherwise free space for the next one.
 const FULL: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" && mount -t tmpfs -o size=64m small "$0" &&
     for file in "$was"/*; do
         here="$0/${file##*/}"
@@ -39,7 +39,7 @@ const FULL: &str = r#"was="$0.was" && mkdir "$was" && mount --bind "$0" "$was" &
     cat /dev/zero >"$0/core" 2>/dev/null
     exec "$@""#;
 
-/// The way to a file of a node that sees another file system there than this process does.
+/// Returns the path by which this process reaches a file in a node's own mount namespace.
 fn seen_by(pid: impl Display, file: &Path) -> PathBuf {
     let root = PathBuf::from(format!("/proc/{pid}/root"));
     root.join(file.strip_prefix("/").expect("it is absolute"))
@@ -50,7 +50,7 @@ struct Rig {
 }
 
 impl Rig {
-    /// A cluster whose nodes, once they are started again, take shelves for full as nodes do that are not of a demo.
+    /// Creates a cluster whose nodes, once restarted, use the production thresholds for full shelves instead of the demo's.
     fn new() -> Self {
         let cluster = Cluster::start(THREE);
         let path = cluster.dir().join("cluster.toml");
@@ -71,13 +71,13 @@ impl Rig {
         self.cluster.wait_until_up(node);
     }
 
-    /// What fills a node's shelf: nothing of ours, as when backups land on the wrong disk.
+    /// The file that fills a node's shelf. It is foreign data, as when backups land on the wrong disk.
     fn filler(&self, node: u16) -> PathBuf {
         let shelf = self.cluster.node_dir(node).join("shelf1");
         seen_by(self.cluster.pid(node), &shelf.join("backup.tar"))
     }
 
-    /// Fills a node's shelf up to so many percent.
+    /// Fills a node's shelf to `percent`.
     fn fill(&self, node: u16, percent: u64) {
         let filler = self.filler(node);
         let dir = filler.parent().expect("it is in a directory");
@@ -86,7 +86,7 @@ impl Rig {
         let bytes = (free - all * (100 - percent) / 100) * room.fragment_size();
         let written = fs::write(&filler, vec![0; usize::try_from(bytes).expect("a few hundred MB")]);
         match written.map_err(|error| error.kind()) {
-            // What the node has written meanwhile has taken the rest.
+            // The node's own writes have used the remaining space.
             Ok(()) | Err(ErrorKind::StorageFull) => {}
             Err(error) => panic!("fill {}: {error}", filler.display()),
         }
@@ -117,7 +117,7 @@ impl Rig {
         outcomes.into_iter().try_for_each(|outcome| outcome.map(drop))
     }
 
-    /// Delivers until it is done, or not, as wanted: shelves are looked at every few seconds.
+    /// Delivers until the outcome is the wanted one. Nodes check their shelves only every few seconds.
     fn deliver_until(&self, what: &str, is_wanted: impl Fn(&Result<(), Trouble>) -> bool) {
         let deadline = Instant::now() + PATIENCE;
         loop {
@@ -143,7 +143,7 @@ fn a_node_whose_system_disk_is_full_uses_its_shelves_and_says_why_it_uses_no_new
     cluster.start_node_under(3, &[&wrapper[..], &[state_dir.as_os_str()]].concat());
     cluster.wait_until_up(3);
     cluster.wait_for_shelf(3, 1, &["suspect", "healthy"]);
-    // From here on nothing is committed without it.
+    // From here on, every commit needs the shelf of n3.
     cluster.kill(2);
     Beside::start(&cluster, 3).stop_and_assert_served();
     let log = fs::read_to_string(state_dir.join("log")).expect("there is a log");
@@ -191,12 +191,12 @@ fn a_shelf_without_any_room_stops_and_comes_back_with_what_it_has_once_there_is_
     rig.cluster.wait_until_led();
     let beside = Beside::start(&rig.cluster, 1);
     rig.fill(2, 100);
-    // What its log had reserved is free once it has stopped, and may be room enough.
+    // The space reserved for its log is freed when it stops, and may be enough.
     rig.cluster.wait_for_shelf(2, 1, &["full", "suspect"]);
     beside.stop_and_assert_served();
     rig.empty(2);
     rig.cluster.wait_for_shelf(2, 1, &["suspect", "healthy"]);
-    // From here on nothing is committed without it.
+    // From here on, every commit needs the shelf of n2.
     rig.cluster.kill(3);
     rig.deliver_until("what came back is one of two", Result::is_ok);
     Beside::start(&rig.cluster, 1).stop_and_assert_served();
@@ -247,7 +247,7 @@ fn full_shelves_take_no_more_mail_and_still_let_it_go_until_there_is_room() {
         };
         assert!(end.starts_with("OK"), "{command}: {end}");
     }
-    // What undelete keeps gives way.
+    // Mail retained for undelete is dropped to free space.
     let told = || {
         let events = rig.cluster.told(&["events"]).to_string();
         events.contains("deleted-dropped").then_some(()).ok_or(events)
@@ -298,7 +298,7 @@ fn a_restore_is_refused_before_the_shelf_of_another_node_drops_deleted_mail() {
         "{said}"
     );
 
-    // Two hundredths of 512 MiB are left below the mark.
+    // 2% of 512 MiB are left below the threshold.
     rig.fill(2, 88);
     let refused = || {
         Some(restore(&dry_run))

@@ -1,4 +1,4 @@
-//! What no client would send, on every port.
+//! Sends garbage to every port.
 
 use std::io::{BufReader, Write};
 use std::net::{Ipv4Addr, UdpSocket};
@@ -8,18 +8,18 @@ use rand::{Rng, RngExt, SeedableRng, rngs::StdRng};
 
 use super::support::{ALONE, Beside, MAIL_PORTS, Memory, RawImap, connect_from, line, read_to_close};
 
-/// What a node may take meanwhile, in bytes: log-ins and write buffers of the client beside.
+/// Maximum node memory growth in bytes, for the logins and write buffers of the well-behaved client.
 const BESIDE_BYTES_MAX: u64 = 192 << 20;
-/// Of a command line.
+/// Length of an overlong command line.
 const LONG: usize = 10 << 20;
-/// Such lines on their way to one port: more than a node may take, were they held.
+/// Such lines in flight to one port. Buffering them would exceed the node's memory limit.
 const AT_ONCE: usize = 32;
 
 const _: () = assert!((AT_ONCE * LONG) as u64 > BESIDE_BYTES_MAX);
 
 #[test]
 fn garbage_on_every_port_is_answered_with_the_end_of_the_connection_at_most() {
-    // QUIC is for nodes: one that is alone has no port for it.
+    // QUIC is only for traffic between nodes, so a single node has no port for it.
     let cluster = Cluster::start(chaos_tests::process::Shape { nodes: 3, ..ALONE });
     let beside = Beside::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
@@ -30,7 +30,7 @@ fn garbage_on_every_port_is_answered_with_the_end_of_the_connection_at_most() {
         for kind in 0..20 {
             let mut octets = vec![0; random.random_range(1..64 << 10)];
             random.fill_bytes(&mut octets);
-            // What looks like the beginning of TLS, and of HTTP.
+            // Prefixes that look like TLS and like HTTP.
             let start: &[u8] = match kind % 4 {
                 0 => b"\x16\x03\x01\x20\x00\x01\x00\x1f\xfc\x03\x03",
                 1 => b"GET / HTTP/1.1\r\nHost: x\r\n\r\n",
@@ -38,7 +38,7 @@ fn garbage_on_every_port_is_answered_with_the_end_of_the_connection_at_most() {
             };
             octets.splice(..0, start.iter().copied());
             let mut stream = connect_from(bad, port).expect("it listens");
-            // It may be closed in the middle.
+            // The server may close the connection early.
             let _ = stream.write_all(&octets);
             drop(stream);
         }
@@ -55,7 +55,7 @@ fn udp(port: u16, random: &mut StdRng) {
     for number in 0..20_000 {
         let mut octets = vec![0; random.random_range(1..1_400)];
         random.fill_bytes(&mut octets);
-        // Long headers of QUIC version 1: an Initial packet with random connection ids, as large as one has to be.
+        // Long headers of QUIC version 1: an Initial packet of the required size, with random connection ids.
         if number % 2 == 0 {
             octets.resize(1_200, 0);
             octets[0] = 0xc0 | (octets[0] & 0x0f);
@@ -63,7 +63,7 @@ fn udp(port: u16, random: &mut StdRng) {
             octets[5] = 8;
             octets[14] = 8;
         }
-        // The kernel may have no room for it.
+        // The kernel's buffer may be full.
         let _ = socket.send_to(&octets, ("127.0.0.1", port));
     }
 }
@@ -79,7 +79,7 @@ fn a_command_line_of_ten_megabytes_is_refused_and_never_held() {
         let piece = [b'x'; 64 << 10];
         for _ in 0..LONG / piece.len() {
             for stream in &mut streams {
-                // It may be closed in the middle.
+                // The server may close the connection early.
                 let _ = stream.write_all(&piece);
             }
         }
@@ -89,7 +89,7 @@ fn a_command_line_of_ten_megabytes_is_refused_and_never_held() {
             let refused = ["\n500 ", "\n-ERR", "\n* BYE"]
                 .iter()
                 .any(|refusal| said.contains(refusal));
-            // Where it was closed with octets unread, the kernel may take back what was said.
+            // If the server closed with unread input, the kernel may discard its reply.
             assert!(refused || port == 143, "port {port} says {said:?}");
         }
     }

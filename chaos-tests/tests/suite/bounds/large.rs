@@ -1,4 +1,4 @@
-//! Messages that no program should write.
+//! Pathological messages.
 
 use std::fmt::Write as _;
 
@@ -7,8 +7,8 @@ use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
 
 use super::support::{ALONE, Beside, Memory};
 
-/// What a node may take meanwhile, in bytes: the write buffers of its shelf, which are up to 256 MiB, and log-ins. A
-/// header that were held, and parsed, would take several times its 50 MB on top.
+/// Maximum node memory growth in bytes: its shelf's write buffers of up to 256 MiB, and logins. Buffering and parsing the 50 MB
+/// header would add several times its size.
 const NODE_BYTES_MAX: u64 = 384 << 20;
 const HEADER_BYTES: usize = 50_000_000;
 

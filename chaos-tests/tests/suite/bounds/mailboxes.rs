@@ -1,4 +1,4 @@
-//! More mailboxes and flags than anybody has.
+//! Excessive numbers of mailboxes and flags.
 
 use std::fmt::Write as _;
 
@@ -6,12 +6,12 @@ use chaos_tests::process::Cluster;
 
 use super::support::{ALONE, Beside, Memory, RawImap};
 
-/// What a node may take meanwhile, in bytes.
+/// Maximum node memory growth, in bytes.
 const BESIDE_BYTES_MAX: u64 = 256 << 20;
-/// Mailboxes that somebody asks for, and how many an account may have.
+/// Mailboxes that the test tries to create, and how many an account may have.
 const MAILBOXES: usize = 100_000;
 const MAILBOXES_MAX: usize = 5_000;
-/// Commands that are on their way at a time.
+/// Commands in flight at a time.
 const PIPELINED: usize = 250;
 /// Keywords that one message may have, and one mailbox.
 const PER_MESSAGE: usize = 100;

@@ -1,7 +1,7 @@
-//! What clients, disks and administrators can do to a cluster, on real processes: each is answered with a clear error or a
-//! bounded refusal, memory stays bounded, and well-behaved clients beside it are served all the time.
+//! Tests on real processes of what clients, disks and administrators can do to a cluster. Each case must get a clear error or a
+//! bounded rejection, memory must stay bounded, and well-behaved clients must be served throughout.
 //!
-//! `docs/developer/testing.md` has a table of what is shown where; parsers and time limits have their own tests beside the code.
+//! `docs/developer/testing.md` has a table of which test covers what. Parsers and timeouts have their own tests beside the code.
 
 mod crowds;
 mod disk;

@@ -1,4 +1,4 @@
-//! What a node is started with and cannot use: it says so, with file, key and remedy, and ends; the others serve.
+//! Starts a node with unusable inputs. It must report the file, key and remedy, and exit, while the other nodes serve.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -19,7 +19,7 @@ const THREE: Shape = Shape {
     groups: 1,
     accounts: 3,
 };
-/// Runs a program for which the directory in `$0` can only be read, whatever the rights of the user.
+/// Runs a program with the directory in `$0` read-only, regardless of the user's permissions.
 const READ_ONLY: &str = r#"mount --bind "$0" "$0" && mount -o remount,ro,bind "$0" && exec "$@""#;
 
 /// A cluster of which the third node is down.
@@ -49,7 +49,7 @@ impl Rig {
         }
     }
 
-    /// Has another file in the place of one of the third node's, for as long as `test` takes.
+    /// Replaces one of the third node's files while `test` runs.
     fn with_file(&mut self, name: &str, contents: &[u8], test: impl FnOnce(&mut Self)) {
         let path = self.cluster.node_dir(3).join(name);
         let right = fs::read(&path).expect("it was founded");
@@ -105,7 +105,7 @@ fn taken_ports(rig: &mut Rig) {
     drop(other);
 }
 
-/// A node without its only shelf serves what the others hold, says why, and uses the shelf as soon as it is there.
+/// A node without its only shelf serves from the other nodes, reports the reason, and uses the shelf as soon as it is back.
 fn shelves(rig: &mut Rig) {
     let shelf = rig.cluster.node_dir(3).join("shelf1");
     let aside = shelf.with_extension("aside");
@@ -157,7 +157,7 @@ fn certificates(rig: &mut Rig) {
     rig.with_file("service.pem", b"garbage", |rig| {
         rig.assert_start_fails("cluster.toml", &["service.pem", "there is none in it"]);
     });
-    // Users see a warning; mail goes on.
+    // Users see a warning, and mail keeps flowing.
     let key = KeyPair::generate().expect("random bytes");
     let mut expired = CertificateParams::new(["localhost".to_owned()]).expect("a name");
     expired.not_before = date_time_ymd(2020, 1, 1);

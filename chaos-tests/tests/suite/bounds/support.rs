@@ -1,4 +1,4 @@
-//! What the tests of this binary share: sockets from chosen addresses, a well-behaved client, and a look at memory.
+//! Helpers for these tests: sockets from chosen addresses, a well-behaved client, and memory measurement.
 
 use std::fs;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -15,7 +15,7 @@ use chaos_tests::process::{Cluster, Shape};
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, SockaddrIn, bind, connect, socket};
 use nix::unistd::Pid;
 
-/// One node with one shelf and one group: what most of these tests abuse.
+/// One node with one shelf and one group: the target of most of these tests.
 pub(crate) const ALONE: Shape = Shape {
     nodes: 1,
     shelves: 1,
@@ -23,7 +23,7 @@ pub(crate) const ALONE: Shape = Shape {
     accounts: 3,
 };
 
-/// The ports for mail, by their standard numbers, and whether TLS comes first.
+/// The standard numbers of the mail ports, and whether each uses implicit TLS.
 pub(crate) const MAIL_PORTS: [(u16, bool); 8] = [
     (25, false),
     (24, false),
@@ -49,14 +49,14 @@ pub(crate) fn connect_from(address: Ipv4Addr, port: u16) -> io::Result<TcpStream
     Ok(stream)
 }
 
-/// The next line, without its end; empty at the end of the connection.
+/// Reads the next line without its line ending. Empty at the end of the connection.
 pub(crate) fn line(stream: &mut impl BufRead) -> io::Result<String> {
     let mut line = Vec::new();
     stream.take(1 << 20).read_until(b'\n', &mut line)?;
     Ok(String::from_utf8_lossy(&line).trim_end().to_owned())
 }
 
-/// An IMAP session in which a test says every octet itself.
+/// An IMAP session in which the test writes every octet itself.
 pub(crate) struct RawImap {
     stream: BufReader<TcpStream>,
 }
@@ -80,10 +80,10 @@ impl RawImap {
         self.stream.get_mut().write_all(octets)
     }
 
-    /// Takes one octet, if one is there.
+    /// Reads one octet, if available.
     pub(crate) fn read_one(&mut self) {
         let mut octet = [0];
-        // Past the buffer: what stands there was taken from the socket long ago.
+        // Bypass the buffer, whose contents were read from the socket long ago.
         let _ = self.stream.get_mut().read(&mut octet);
     }
 
@@ -109,8 +109,8 @@ impl RawImap {
     }
 }
 
-/// A client as there are many: it delivers a message and looks into its mailbox, over and over, and everything it asks for
-/// is done, at a later attempt at worst.
+/// A well-behaved client that repeatedly delivers a message and checks its mailbox. Every request must succeed, at worst on a
+/// retry.
 pub(crate) struct Beside {
     stop: Arc<AtomicBool>,
     rounds: Arc<AtomicUsize>,
@@ -118,7 +118,7 @@ pub(crate) struct Beside {
 }
 
 impl Beside {
-    /// Begins at `node`, as `user3`, and returns after the first round.
+    /// Starts at `node` as `user3`, and returns after the first round.
     pub(crate) fn start(cluster: &Cluster, node: u16) -> Self {
         let ports = (cluster.port(node, 24), cluster.port(node, 143));
         let (stop, rounds) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
@@ -139,7 +139,7 @@ impl Beside {
         beside
     }
 
-    /// Waits for so many rounds from now on.
+    /// Waits for `rounds` more rounds.
     pub(crate) fn wait_for_rounds(&mut self, rounds: usize) {
         let (deadline, wanted) = (Instant::now() + PATIENCE, self.rounds.load(Ordering::SeqCst) + rounds);
         while self.rounds.load(Ordering::SeqCst) < wanted {
@@ -151,7 +151,7 @@ impl Beside {
         }
     }
 
-    /// Ends; everything that was asked for until now was done.
+    /// Stops the client, and asserts that all its requests succeeded.
     pub(crate) fn stop_and_assert_served(mut self) {
         self.wait_for_rounds(2);
         self.stop.store(true, Ordering::SeqCst);
@@ -186,7 +186,7 @@ fn round((lmtp, imap): (u16, u16)) -> Result<(), Trouble> {
     reader.log_out()
 }
 
-/// What a process holds and has held at most, in bytes.
+/// The current and peak memory of a process, in bytes.
 pub(crate) struct Memory {
     pid: Pid,
     before: u64,
@@ -199,7 +199,7 @@ impl Memory {
         Self { pid, before }
     }
 
-    /// It has never held more than so many bytes beyond what it had held before this was made.
+    /// Asserts that the peak memory grew by less than `bytes` since this value was created.
     pub(crate) fn assert_grew_less_than(&self, bytes: u64) {
         let grown = field(self.pid, "VmHWM:").saturating_sub(self.before);
         assert!(grown < bytes, "memory has grown by {} MiB", grown >> 20);
@@ -213,8 +213,7 @@ fn field(pid: Pid, name: &str) -> u64 {
     kib.expect("a number of kB") << 10
 }
 
-/// Waits for the other end to close, and returns what it said before, as far as it says anything within the patience of a
-/// client.
+/// Waits for the peer to close, and returns what it sent before that or before the client's timeout.
 pub(crate) fn read_to_close(stream: &mut impl Read) -> Vec<u8> {
     let mut said = Vec::new();
     let mut piece = [0; 4096];
@@ -223,11 +222,11 @@ pub(crate) fn read_to_close(stream: &mut impl Read) -> Vec<u8> {
             Ok(0) => return said,
             Ok(len) => said.extend_from_slice(&piece[..len]),
             Err(error) if error.kind() == io::ErrorKind::WouldBlock => panic!("it is kept open: {said:?}"),
-            // What was sent and not read any more makes the kernel say so.
+            // The kernel reports an error if the peer closed with unread input.
             Err(_) => return said,
         }
     }
 }
 
-/// Time over which something is watched that must not happen at all; longer shows no more.
+/// How long to watch for something that must never happen. A longer time would show nothing more.
 pub(crate) const A_WHILE: Duration = Duration::from_secs(5);

@@ -1,5 +1,5 @@
-//! An administrator's day: who fills the disks, what waits for a full mailbox, who is logged in, who sends as whom, and
-//! who has deleted the wrong folder.
+//! An administrator's daily tasks: find who fills the disks, what is queued for a full mailbox, who is logged in, who sends as
+//! whom, and who deleted the wrong folder.
 
 use chaos_tests::process::Cluster;
 use chaos_tests::process::client::{Dialect, Imap, Pop3, Smtp, patiently};
@@ -9,7 +9,7 @@ const ANN: &str = "ann@demo.test";
 const BOB: &str = "bob@demo.test";
 const TEAM: &str = "team@demo.test";
 
-/// Works with accounts of its own, and removes them again.
+/// Uses its own accounts, and removes them afterwards.
 pub(super) fn go_through(demo: &Cluster) {
     for name in [ANN, BOB] {
         let added = demo.tool_reading("demo", &["account", "add", name, "--password-stdin"]);
@@ -33,7 +33,7 @@ pub(super) fn go_through(demo: &Cluster) {
     }
 }
 
-/// What a command shows that has to end with `status`.
+/// Returns the output of a command that must exit with `status`.
 #[track_caller]
 fn run(demo: &Cluster, arguments: &[&str], status: i32) -> String {
     let output = demo.tool(arguments);
@@ -103,7 +103,7 @@ fn retry_and_remove(demo: &Cluster) {
         session.deliver(ANN, &[TEAM.to_owned()], message).remove(0).unwrap();
     }
     session.quit().unwrap();
-    // The replica that is asked may hear of them a moment later.
+    // The queried replica may learn of them a moment later.
     let [first, _] = patiently(|_| true, || <[_; 2]>::try_from(demo.queued())).unwrap();
     let id = first["id"].as_str().unwrap();
     assert!(run(demo, &["queue", "retry"], 3).starts_with("2 still waiting"));
@@ -192,7 +192,7 @@ fn change_the_time_zone(demo: &Cluster) {
         let fetched = bob.untagged("FETCH * INTERNALDATE").unwrap();
         fetched.split('"').nth(1).unwrap().trim().to_owned()
     };
-    // A node follows the policy within a second.
+    // A node applies the policy within a second.
     let delivered = || {
         super::deliver(demo, 3, BOB, "Subject: morning\r\n\r\n");
         Some(last_date(&mut bob))

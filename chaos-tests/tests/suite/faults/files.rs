@@ -1,4 +1,4 @@
-//! Each fault by itself: what plain file operations see of it, and that all is well when it has ended.
+//! Tests each fault in isolation: its effect on plain file operations, and recovery after it ends.
 
 use std::time::{Duration, Instant};
 
@@ -13,7 +13,7 @@ const MORE: &str = ", and more of it";
 const SORTED: &str = "what the sorted table holds";
 const NAMES: [&str; 6] = ["000001.log", "000002.sst", "CURRENT", "gone", "old", "open"];
 
-/// What the operations come to in order, each in one word: `ok`, an errno, or what is wrong with the answer.
+/// The operations, in order. The outcome of each is one word: `ok`, an errno, or what is wrong with the answer.
 const OPERATIONS: [&str; 10] = [
     "size", "list", "open", "read", "write", "sync", "create", "rename", "remove", "space",
 ];
@@ -23,7 +23,7 @@ fn everything(word: &'static str) -> [&'static str; 10] {
     [word; 10]
 }
 
-/// All is well but for those operations.
+/// Returns `ok` for all operations except these.
 fn but(exceptions: &[(&str, &'static str)]) -> [&'static str; 10] {
     OPERATIONS.map(|operation| {
         let found = exceptions.iter().find(|(name, _)| *name == operation);
@@ -34,7 +34,7 @@ fn but(exceptions: &[(&str, &'static str)]) -> [&'static str; 10] {
 struct Row {
     fault: Fault,
     sees: [&'static str; 10],
-    /// Whether the log holds in the end what was written to it, as it was written.
+    /// Whether the log ends up with exactly what was written to it.
     log_is_right: bool,
 }
 
@@ -121,7 +121,7 @@ fn prepare(user: &mut User) {
     user.does(json!(["sync-directory", "."]));
 }
 
-/// What became of an answer on its way.
+/// Describes how an answer differs from the expected one.
 fn compared(outcome: Result<Value, String>, expected: &Value) -> String {
     let found = match outcome {
         Ok(found) if found == *expected => return "ok".to_owned(),

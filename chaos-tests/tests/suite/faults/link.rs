@@ -1,4 +1,5 @@
-//! The link of a shelf is cut or lies, and is good again: nothing is lost, and everybody is served meanwhile.
+//! The link of a shelf is cut or corrupts data, and then recovers. Nothing may be lost, and all clients must be served
+//! throughout.
 
 use std::time::{Duration, Instant};
 
@@ -17,7 +18,7 @@ const THREE: Shape = Shape {
     groups: 2,
     accounts: 2,
 };
-/// What `holdfast shelf explain` says of a shelf whose link is to blame.
+/// What `holdfast shelf explain` prints for a shelf whose link is at fault.
 const LINK_TO_BLAME: [&str; 2] = ["verdict: transient link", "verdict: link down"];
 
 fn rounds(harm: Harm) {
@@ -39,8 +40,8 @@ fn i06_a_link_that_lies_shows_nobody_a_wrong_byte_and_has_nothing_rebuilt() {
     rounds(Harm::LyingLink);
 }
 
-/// A link is bad for so long under a running cluster: the shelf behind it is called what it is, keeps its replicas, and leads
-/// again when it has been well for a while. All the while every message is read at every node.
+/// Makes a link faulty for `lasting` in a running cluster. The shelf behind it must be diagnosed correctly, keep its replicas,
+/// and lead again after it has been healthy for a while. Every message must be readable at every node throughout.
 fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
     if !may_mount() {
         return;
@@ -49,7 +50,7 @@ fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
     cluster.wait_until_led();
     let mut letters = Letters::default();
     letters.deliver(&cluster, 1, 40);
-    // What was just written is in memory, and is read from the disk after a restart.
+    // Recent writes are cached. After a restart they are read from the disk.
     cluster.kill(2);
     cluster.start_node(2);
     cluster.wait_until_up(2);
@@ -59,7 +60,7 @@ fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
     let bad = cluster.shelf(2, 1).inject(fault);
     let (began, mut is_told) = (Instant::now(), false);
     while !is_told || began.elapsed() < lasting {
-        // It reads where nobody looks; while the shelf is not in use there is nothing to scrub.
+        // A scrub reads data that no client reads. It is refused while the shelf is not in use.
         let _refused = cluster.tool(&["shelf", "scrub", "n2/shelf1"]);
         letters.deliver(&cluster, 2, 1);
         letters.assert_intact(&cluster);

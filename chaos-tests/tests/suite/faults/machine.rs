@@ -1,4 +1,4 @@
-//! Disks that are lost, or seem to be, with or without the machine around them: what comes back by itself, and what after one
+//! Disks that are lost or seem to be, with or without their machine. Tests what recovers automatically, and what after one
 //! command.
 
 use std::collections::BTreeMap;
@@ -33,7 +33,7 @@ fn kept_replicas(cluster: &Cluster) -> Vec<Value> {
     kept.map(|replica| replica["replica"].clone()).collect()
 }
 
-/// Removes everything that a node has but one shelf, as a new system disk and empty data disks do.
+/// Removes all of a node's data except one shelf, as a new system disk and empty data disks would.
 fn lose_all_but_one_shelf(cluster: &Cluster, node: u16) {
     for entry in fs::read_dir(cluster.node_dir(node)).expect("it has run") {
         let path = entry.expect("listed").path();
@@ -46,14 +46,14 @@ fn lose_all_but_one_shelf(cluster: &Cluster, node: u16) {
     }
 }
 
-/// Does that to n2, and has it made anew.
+/// Removes all of n2's data except one shelf, and restores the node.
 fn lose_and_restore(cluster: &mut Cluster) {
     lose_all_but_one_shelf(cluster, 2);
     restore(cluster, 2, &["--new-shelf", "shelf2"]);
     cluster.wait_until_whole();
 }
 
-/// Makes the state directory of a node anew, and starts it.
+/// Recreates a node's state directory, and starts the node.
 fn restore(cluster: &mut Cluster, node: u16, new_shelves: &[&str]) {
     let (_, key) = cluster
         .said("recovery key of this cluster")
@@ -71,7 +71,7 @@ fn restore(cluster: &mut Cluster, node: u16, new_shelves: &[&str]) {
     cluster.wait_until_up(node);
 }
 
-/// Runs the operator's tool, which has to end as `is_done` says, and returns what it tells.
+/// Runs the operator's tool, which must succeed exactly if `is_done`, and returns its output.
 fn tool(cluster: &Cluster, arguments: &[&str], is_done: bool) -> String {
     let output = cluster.tool(arguments);
     let told = String::from_utf8([output.stdout, output.stderr].concat()).expect("it speaks UTF-8");
@@ -79,7 +79,7 @@ fn tool(cluster: &Cluster, arguments: &[&str], is_done: bool) -> String {
     told
 }
 
-/// Kills a node, has another one asked meanwhile, and starts it again: so what the others have is complete.
+/// Kills a node, checks that another one serves, and restarts the first. This shows that the other nodes have all data.
 fn assert_serves_without(node: u16, asked: u16, cluster: &mut Cluster, delivered: &mut u32) {
     cluster.kill(node);
     cluster.wait_until_led();
@@ -98,7 +98,7 @@ fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command
     let before = kept_replicas(&cluster);
     assert!(!before.is_empty());
 
-    // Stopped in order: what the other shelf has is known to be everything, and it goes on as it was.
+    // After a clean stop, the surviving shelf is known to be complete and continues unchanged.
     kill(cluster.pid(2), Signal::SIGTERM).expect("it runs");
     while cluster.is_running(2) {
         thread::sleep(LOOK_EVERY);
@@ -112,7 +112,7 @@ fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command
     );
     assert_serves(&cluster, 2, &mut delivered);
 
-    // Killed: nothing is left that says what the shelf had acknowledged, so that its replicas must not vote again.
+    // After a kill, no record is left of what the shelf had acknowledged, so its replicas must not vote again.
     let before = kept_replicas(&cluster);
     cluster.kill(2);
     assert_serves(&cluster, 3, &mut delivered);
@@ -181,7 +181,7 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
     fs::write(note, shelf.as_os_str().as_encoded_bytes()).expect("it can be written");
     let refused = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
     assert!(refused.contains("is its disk mounted?"), "{refused}");
-    // Without a majority nothing is left behind that could take effect later.
+    // Without a quorum, the command leaves nothing behind that could take effect later.
     let replace = ["shelf", "replace", "n2/shelf2", "--accept-risk"];
     cluster.kill_all(&[1, 3]);
     assert_eq!(cluster.status().1, Some(4));
@@ -191,7 +191,7 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
     [1, 3].into_iter().for_each(|node| cluster.wait_until_up(node));
     cluster.wait_until_led();
     tool(&cluster, &replace, true);
-    // A second command is taken or refused, by how far the first one is. It does no harm.
+    // A second command is accepted or rejected, depending on the progress of the first. Either is harmless.
     assert!(matches!(cluster.tool(&replace).status.code(), Some(0 | 1)));
     cluster.wait_for_shelf(2, 2, &["suspect", "healthy"]);
     cluster.wait_until_whole();
@@ -212,14 +212,14 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
     });
     let mut delivered = 0;
     (0..5).for_each(|_| assert_serves(&cluster, 3, &mut delivered));
-    // Every group has a majority. Standard error may name one that is between two leaders.
+    // Every group has a quorum. Standard error may name one that is changing its leader.
     let nothing = cluster.tool(&["group", "recover", "--accept-data-loss"]);
     assert!(nothing.status.success() && nothing.stdout.is_empty(), "{nothing:?}");
     cluster.kill_all(&[1, 2]);
     for node in [1, 2] {
         fs::remove_dir_all(cluster.node_dir(node)).expect("it can be removed");
     }
-    // The journal takes nothing now, and what the last node knows is shown all the same.
+    // The journal accepts no events now, but those that the last node knows are still shown.
     let is_told = |events: &str| {
         events
             .lines()
@@ -231,7 +231,7 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
         thread::sleep(LOOK_EVERY);
     }
 
-    // Told first, and not done.
+    // The first call only reports, and changes nothing.
     let told = tool(&cluster, &["group", "recover"], false);
     let of_system_group = told.lines().next().unwrap_or_default();
     assert!(
@@ -254,7 +254,7 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
     assert_serves_without(3, 1, &mut cluster, &mut delivered);
 }
 
-/// Loses n1 and n2, and has an administrator go on from n3.
+/// Destroys n1 and n2, and recovers the cluster from n3 as an administrator would.
 fn go_on_from_n3(delivered: &mut u32) -> Cluster {
     let mut cluster = Cluster::start(Shape {
         shelves: 1,
@@ -280,7 +280,7 @@ fn machines_that_were_given_up_come_back_with_their_old_disks_and_are_no_cluster
         assert_serves(&cluster, node, &mut delivered);
     }
     cluster.wait_until_whole();
-    // What they have now is the new state, the directory's too.
+    // The other nodes now have the new state, including the directory's.
     assert_serves_without(3, 1, &mut cluster, &mut delivered);
 }
 
@@ -289,7 +289,7 @@ fn machines_that_were_given_up_and_could_not_hear_of_it_follow_as_soon_as_they_d
     let mut delivered = 0;
     let mut cluster = go_on_from_n3(&mut delivered);
     cluster.kill(3);
-    // For all that these two know, they are a cluster that has lost a machine.
+    // As far as these two know, they are a cluster that has lost a machine.
     for node in [1, 2] {
         cluster.start_node(node);
     }
@@ -334,7 +334,7 @@ fn a_cluster_of_one_shelf_that_cannot_tell_what_it_acknowledged_serves_what_it_h
     tool(&cluster, &["check"], true);
 }
 
-/// What the system disk of a node has noted of its shelves, each by the name of its file.
+/// Returns the marks that a node's system disk holds for its shelves, by file name.
 fn marks(cluster: &Cluster, node: u16) -> BTreeMap<OsString, Vec<u8>> {
     let marks = fs::read_dir(cluster.node_dir(node).join("marks")).expect("it keeps marks");
     let marks = marks.map(|mark| mark.expect("listed"));
@@ -359,7 +359,7 @@ fn a_machine_whose_disks_all_dropped_what_they_had_synced_serves_what_is_left() 
     let lies: Vec<_> = (1..=3)
         .map(|shelf| cluster.shelf(1, shelf).inject(Fault::LyingSyncs))
         .collect();
-    // Until each disk has told another one twice how far it is: what the first mark says may have been so before.
+    // Wait until each disk has recorded its position on another one twice: the first mark may reflect an earlier state.
     let mut acknowledged = delivered;
     let (mut last, mut changes) = (marks(&cluster, 1), BTreeMap::new());
     while changes.len() < 3 || changes.values().any(|times| *times < 2) {

@@ -1,5 +1,5 @@
-//! Disks that fail below running processes: each fault of the file system by itself, against plain file operations, and
-//! clusters whose shelves are on it.
+//! Disks that fail below running processes. Tests each file system fault in isolation against plain file operations, and clusters
+//! whose shelves are on the faulty file system.
 
 mod files;
 mod link;

@@ -1,4 +1,4 @@
-//! Copies of groups that move from one shelf to another while everybody is served.
+//! Replicas move between shelves while all clients are served.
 
 use std::thread;
 use std::time::Instant;
@@ -14,7 +14,7 @@ use super::support::Letters;
 const SEED: u64 = 1;
 const USER: &str = "user1@demo.test";
 
-/// Two shelves for each node, of which one can do without the other.
+/// Starts a cluster with two shelves per node, either of which is sufficient alone.
 fn cluster() -> Cluster {
     let mut cluster = Cluster::start_on_mounts(Shape::SMALL, SEED);
     assert!(cluster.stop().iter().all(std::process::ExitStatus::success));
@@ -126,7 +126,7 @@ fn a_drain_that_would_weaken_the_cluster_needs_consent_and_is_undone_at_once() {
         assert_eq!(drain(&cluster, &[shelf, "--cancel"]).0, Some(0));
     }
     cluster.start_node(3);
-    // This comes long before `replace_after_s`, and not before any node can be spared.
+    // This happens long before `replace_after_s`, and only once the cluster can survive the loss of any node.
     assert_eq!(cluster.wait_for_status(0)["survival"]["service"]["nodes_any"], 1);
     assert_eq!(messages(&cluster, 3), 1);
     a_rebalance_survives_the_leader_of_the_directory(&mut cluster);
@@ -187,7 +187,7 @@ fn copies_that_are_away_for_long_are_made_on_the_other_shelf_of_their_node() {
     wait_for_copies(&cluster, "n2/shelf1", |copies| copies > 0);
     cluster.wait_until_whole();
     assert_eq!([1, 2, 3].map(|node| messages(&cluster, node)), [2; 3]);
-    // The old copies are no work for a human.
+    // The old copies need no operator action.
     let log = std::fs::read_to_string(cluster.node_dir(2).join("log")).expect("there is a log");
     let mut errors = log.lines().filter(|line| line.contains("ERROR"));
     assert_eq!(errors.find(|line| line.contains("is retired")), None);

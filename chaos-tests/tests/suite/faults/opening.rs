@@ -1,5 +1,5 @@
-//! One node of three starts on a shelf with one fault, while clients deliver and read: none of them sees less than was acknowledged,
-//! and the tool names the cause. `make openings` runs every fault here, the suite the first two.
+//! One node of three starts on a shelf with one fault, while clients deliver and read. No client may see less than was
+//! acknowledged, and the tool must name the cause. `make openings` runs every fault here; the suite runs the first two.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,17 +15,19 @@ const LENGTH_BIT: (usize, u8) = (5, 6);
 
 #[derive(Clone, Copy, Debug)]
 enum Fault {
-    /// The read of the manifest that counts has that bit wrong, in its first record.
+    /// The decisive read of the manifest has that bit flipped in its first record.
     MisreadManifest,
-    /// The third listing, which counts, is empty.
+    /// The third listing, which is the decisive one, is empty.
     EmptyListing,
     /// The largest file with this text in its name is changed.
     Damage(&'static str, fn(&mut Vec<u8>)),
-    /// All files with this text in their names are gone. A single one could be obsolete: a power cut undoes recent deletions.
+    /// All files with this text in their names are deleted. A single file could be obsolete, because a power cut undoes recent
+    /// deletions.
     Missing(&'static str),
 }
 
-/// Each with the causes of which the tool has to name one. Which check fails first depends on recent flushes and compactions.
+/// Each fault, with the causes of which the tool must name one. Which check fails first depends on recent flushes and
+/// compactions.
 const FAULTS: &[(Fault, &[&str])] = &[
     (Fault::MisreadManifest, &["two reads of MANIFEST"]),
     (
@@ -44,7 +46,7 @@ const FAULTS: &[(Fault, &[&str])] = &[
     (Fault::Damage(".blob", |file| file.truncate(9)), &[".blob has 9 bytes"]),
 ];
 
-/// Where the record begins that is so many from the end of the first block.
+/// Returns the offset of the record that is `count` records from the end of the first block.
 fn start_from_end(log: &[u8], count: usize) -> usize {
     let next = |at: &usize| Some(at + 7 + usize::from(u16::from_le_bytes(*log.get(at + 4..)?.first_chunk()?)));
     let starts = std::iter::successors(Some(0), next).take_while(|at| at + 7 < log.len().min(32 << 10));

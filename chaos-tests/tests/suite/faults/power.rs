@@ -1,4 +1,4 @@
-//! What a power cut takes: all that was not synced, and nothing that was.
+//! A power cut loses everything that was not synced, and nothing that was.
 
 use chaos_tests::campaign::{self, Harm};
 use chaos_tests::fault_fs::{Fault, Loss, Lost, may_mount};
@@ -21,14 +21,14 @@ fn a_power_cut_takes_what_was_not_synced_and_nothing_else() {
     for name in ["log", "kept", "target", "removed", "linked"] {
         user.put(name, &format!("db/{name}"), name);
     }
-    // Bytes: of a file, before and after its sync; a file that is cut short.
+    // Data: a file's bytes before and after its sync, and a truncated file.
     user.does(json!(["write", "log", 3, ", synced"]));
     user.does(json!(["sync", "log"]));
     user.does(json!(["write", "log", 0, "LOG"]));
     user.does(json!(["write", "log", 11, ", not synced"]));
     user.does(json!(["truncate", "kept", 0]));
     user.does(json!(["allocate", "kept", 0, 100_000]));
-    // Names: whatever has happened in the directory since its sync.
+    // Names: all changes in the directory since its sync.
     user.does(json!(["open", "new", "db/new", "c"]));
     user.does(json!(["write", "new", 0, "its bytes are durable, its name is not"]));
     user.does(json!(["sync", "new"]));

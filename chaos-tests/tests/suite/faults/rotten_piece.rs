@@ -1,4 +1,4 @@
-//! One rotten piece in old mail costs that piece, whoever meets it first: garbage collection or a reader.
+//! One corrupt piece in old mail affects only that piece, whether garbage collection or a reader finds it first.
 
 use std::fs;
 use std::ops::ControlFlow;
@@ -18,8 +18,8 @@ const THREE: Shape = Shape {
     accounts: 3,
 };
 
-/// Puts all pieces of a closed database into one file, beside so much deleted mail. Deleting by IMAP would take an hour to reach the
-/// disk. Then flips a bit in the first piece, and returns the file.
+/// Puts all pieces of a closed database into one file, together with `deleted_bytes` of deleted mail. Deletions over IMAP would
+/// take an hour to reach the disk. Then flips a bit in the first piece, and returns the file.
 fn age_and_rot(db: &Path, deleted_bytes: usize) -> PathBuf {
     let pool = SharedPool::new(1, 1 << 20).expect("pool");
     let engine = RocksEngine::open(&ShelfLabel::new("aged", 1), db, &pool).expect("opens");
@@ -75,7 +75,7 @@ fn a_rotten_piece_is_replaced_with_one_event_and_its_shelf_stays_in_use() {
     letters.assert_intact(&cluster);
     let before = replicas(&cluster, 2);
 
-    // Garbage collection meets it, while new mail comes and nobody reads the old.
+    // Garbage collection finds the damage, while new mail arrives and no client reads the old mail.
     let file = restart_rotten(&mut cluster, 2, 1 << 20);
     let (deadline, mut delivered) = (Instant::now() + PATIENCE, 0);
     while file.exists() || delivered < 10 {
@@ -89,7 +89,7 @@ fn a_rotten_piece_is_replaced_with_one_event_and_its_shelf_stays_in_use() {
     assert_eq!(replicas(&cluster, 2), before, "{:?}", events(&cluster, "n2/shelf1"));
     cluster.wait_for_events(&["--shelf", "n2/shelf1"], &["shelf-mended"]);
 
-    // A reader meets it.
+    // A reader finds the damage.
     restart_rotten(&mut cluster, 3, 0);
     cluster.wait_until_whole();
     letters.assert_intact(&cluster);

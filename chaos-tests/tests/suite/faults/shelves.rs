@@ -1,5 +1,5 @@
-//! What happens to one shelf of a running cluster, and comes to its end: the shelf is used again by itself, under the ids of
-//! its replicas, without a restart of its node.
+//! Temporary faults on one shelf of a running cluster. The shelf must return to use automatically, with the same replica ids and
+//! without a restart of its node.
 
 use std::fs;
 use std::thread;
@@ -20,7 +20,7 @@ const ALONE: Shape = Shape {
     groups: 3,
     accounts: 3,
 };
-/// Where many files of a kind rot: how many do, and in how many places each may.
+/// When many files of a kind are corrupted: the number of files, and the maximum number of places in each.
 const ROTTEN_FILES: usize = 4;
 const ROTTEN_BITS: u64 = 8;
 const IN_USE: &[&str] = &["suspect", "healthy"];
@@ -28,7 +28,7 @@ const IN_USE: &[&str] = &["suspect", "healthy"];
 struct Rig {
     cluster: Cluster,
     delivered: u32,
-    /// Of each message that is delivered.
+    /// The body of each delivered message.
     body: String,
 }
 
@@ -59,8 +59,8 @@ impl Rig {
         self.cluster.nodes().find(leads).expect("somebody leads")
     }
 
-    /// Waits until every group is led from another node. One whose disk hangs may not know it yet: to follow another leader it
-    /// has to write that down.
+    /// Waits until every group has its leader on another node. A node whose disk hangs may not know that yet, because it must
+    /// write to the disk before it follows another leader.
     fn wait_until_led_without(&self, node: u16) {
         let (deadline, own) = (Instant::now() + PATIENCE, format!("n{node}/"));
         let is_elsewhere = |group: &Value| group["leader"].as_str().is_some_and(|leader| !leader.starts_with(&own));
@@ -75,13 +75,13 @@ impl Rig {
         }
     }
 
-    /// Waits until the journal tells this of a node's shelf, in this order.
+    /// Waits until the journal lists these events for a node's shelf, in this order.
     fn wait_for_events(&self, node: u16, wanted: &[&str]) {
         let shelf = format!("n{node}/shelf1");
         self.cluster.wait_for_events(&["--shelf", &shelf], wanted);
     }
 
-    /// Sees that a shelf that is in use again is worth a vote: without another node nothing is committed but with it.
+    /// Checks that a shelf that is back in use can vote: with another node down, no commit is possible without it.
     fn assert_votes(&mut self, node: u16) {
         let (other, last) = (1 + node % 3, 1 + (node + 1) % 3);
         self.cluster.kill(other);
@@ -149,7 +149,7 @@ fn what_rots_on_any_shelf_of_one_machine_is_mended_there_and_kept_aside() {
         return;
     }
     let mut rig = Rig::of(ALONE);
-    // So large, and so little of it compresses, that whatever rots in the middle of the file is of this body.
+    // The body is so large and incompressible that corruption in the middle of the file must hit it.
     let noise = (0..4_000_u64).map(|line| {
         format!(
             "{:032x}\r\n",
@@ -190,7 +190,7 @@ fn what_rots_on_any_shelf_of_one_machine_is_mended_there_and_kept_aside() {
             let kinds = ["shelf-scrubbed", "shelf-mended", "shelf-unmended"];
             events.filter(|kind| kinds.contains(&kind.as_str())).collect::<Vec<_>>()
         };
-        // A replica that lacks this body may have asked for it first, and had it mended.
+        // A replica that lacks this body may have requested it first, and so triggered the repair.
         assert_ne!(scrubs(&rig)[0], "shelf-unmended", "{place}");
         let aside = rig.cluster.shelf(1, shelf).files().join("damaged");
         assert_eq!(fs::read_dir(aside).expect("it is there").count(), 1);
@@ -245,18 +245,18 @@ fn a_disk_that_hangs_leads_nothing_and_is_used_again_when_it_answers() {
         calls: Calls::All,
         lasting: None,
     };
-    // For a while: it keeps its replicas, and others lead.
+    // A short hang: the shelf keeps its replicas, and others lead.
     let held = rig.cluster.shelf(node, 1).inject(hang);
     rig.assert_serves(node);
     rig.wait_until_led_without(node);
-    // On a machine that is busy it may have taken so long already that nobody waits for it any more.
+    // On a busy machine the hang may already have lasted long enough to time out.
     rig.cluster.wait_for_shelf(node, 1, &["suspect", "stalled"]);
     rig.assert_serves(node);
     rig.cluster.shelf(node, 1).end(held);
     rig.cluster.wait_for_shelf(node, 1, &["healthy"]);
     assert_eq!(replicas(&rig.cluster, node), before);
     rig.wait_for_events(node, &["shelf-suspect", "shelf-healthy"]);
-    // For long: nobody waits for it any more.
+    // A long hang: waits for the shelf time out.
     let held = rig.cluster.shelf(node, 1).inject(hang);
     rig.assert_serves(node);
     rig.cluster.wait_for_shelf(node, 1, &["stalled"]);
@@ -276,13 +276,13 @@ fn i06_whatever_file_of_a_shelf_rots_its_groups_get_all_their_copies_back() {
     (0..10).for_each(|_| rig.assert_serves(1));
     for (kind, begins_anew) in [
         (FileKind::Identity, false),
-        // There is none before the first restart.
+        // No blob file exists before the first restart.
         (FileKind::Blob, false),
         (FileKind::Manifest, true),
     ] {
         let before = replicas(&rig.cluster, 2);
         rig.cluster.kill(2);
-        // While nobody reads it: the same byte is wrong from now on.
+        // Corrupt the file while nothing reads it: the same byte is wrong from now on.
         let rotten = rig.cluster.shelf(2, 1).rot(Files::Of(kind), 1, SEED);
         assert_eq!(rotten.expect("a file can be changed").len(), 1, "{kind:?}");
         rig.assert_serves(3);

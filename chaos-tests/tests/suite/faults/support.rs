@@ -1,4 +1,4 @@
-//! A mount, and other processes that use it: this one must not. And a client of a cluster, to see that it serves.
+//! Helpers: a mount, child processes that use it because this process must not, and a client that checks that a cluster serves.
 
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
@@ -22,16 +22,16 @@ pub(crate) const THREE: Shape = Shape {
     accounts: 3,
 };
 
-/// Delivers a message at a node, and sees there that it and the `delivered` ones before it are there once. The node may put its
-/// clients off for a while, as it does when the machine is busy; it may not break off.
+/// Delivers a message at a node, and checks there that it and the `delivered` earlier ones each exist once. The node may return
+/// temporary failures for a while, as it does on a busy machine. It may not drop the connection.
 pub(crate) fn assert_serves(cluster: &Cluster, node: u16, delivered: &mut u32) {
     assert_serves_with(cluster, node, delivered, "x");
 }
 
-/// The same with another body than the shortest.
+/// Like [`assert_serves`], with the given body.
 pub(crate) fn assert_serves_with(cluster: &Cluster, node: u16, delivered: &mut u32, body: &str) {
     *delivered += 1;
-    // The same twice would be taken for one that was sent again.
+    // An identical message would be treated as a retry.
     let message = format!("Subject: {delivered}\r\n\r\n{body}\r\n");
     let to = ["user1@demo.test".to_owned()];
     let taken = patiently(Trouble::is_temporary, || {
@@ -46,7 +46,7 @@ pub(crate) fn assert_serves_with(cluster: &Cluster, node: u16, delivered: &mut u
     assert_eq!(selected.exists, *delivered, "at n{node}");
 }
 
-/// Letters to one account, each known by its number: they are there once, in their order and byte for byte, at whatever node.
+/// Numbered messages to one account. Every node must have each once, in order, and byte for byte.
 #[derive(Default)]
 pub(crate) struct Letters {
     delivered: u32,
@@ -55,7 +55,7 @@ pub(crate) struct Letters {
 impl Letters {
     const TO: &str = "user2@demo.test";
 
-    /// Up to some 30 kB, so that reading them all reads a disk in many places.
+    /// Generates a message of up to about 30 kB, so that reading all of them touches many places on the disk.
     fn letter(number: u32) -> String {
         let line = format!("this is a line of letter {number}, and there are more\r\n");
         format!(
@@ -122,7 +122,7 @@ impl Rig {
         Self { mount, _dir: dir }
     }
 
-    /// What a file holds past all faults.
+    /// Returns a file's contents from the backing directory, bypassing all faults.
     pub(crate) fn behind(&self, path: &str) -> String {
         std::fs::read_to_string(self.mount.files().join(path)).unwrap_or_else(|error| error.kind().to_string())
     }
@@ -165,7 +165,7 @@ impl User {
         thread::spawn(move || {
             for line in said.lines().map_while(Result::ok) {
                 let answer = serde_json::from_str(&line).expect("it answers in JSON");
-                // The other end goes with the test.
+                // The receiver is dropped when the test ends.
                 let _ = sender.send(answer);
             }
         });
@@ -178,7 +178,7 @@ impl User {
         writeln!(self.told, "{operation}").expect("it reads");
     }
 
-    /// What the operation came to that was begun.
+    /// Waits for the result of the pending operation.
     pub(crate) fn end(&mut self) -> Result<Value, String> {
         let mut answer = self.answers.recv_timeout(PATIENCE).expect("an answer");
         match answer["failed"].take() {
@@ -187,7 +187,7 @@ impl User {
         }
     }
 
-    /// Whether the operation that was begun is under way.
+    /// Whether the operation is still pending.
     pub(crate) fn is_waiting(&self) -> bool {
         self.answers.try_recv().is_err()
     }
@@ -197,13 +197,13 @@ impl User {
         self.end()
     }
 
-    /// Does what has to work.
+    /// Performs an operation that must succeed.
     pub(crate) fn does(&mut self, operation: Value) -> Value {
         let outcome = self.ask(&operation);
         outcome.unwrap_or_else(|errno| panic!("{operation}: {errno}"))
     }
 
-    /// Makes a file, durable with its name, and leaves it open under `label`.
+    /// Creates a file, makes it and its name durable, and leaves it open under `label`.
     pub(crate) fn put(&mut self, label: &str, path: &str, text: &str) {
         self.does(json!(["open", label, path, "c"]));
         self.does(json!(["write", label, 0, text]));
@@ -226,7 +226,7 @@ impl User {
 impl Drop for User {
     fn drop(&mut self) {
         let _ = self.process.kill();
-        // Where it hangs for ever, the mount ends that when it goes.
+        // If the process hangs forever, dropping the mount releases it.
         let _ = self.process.try_wait();
     }
 }

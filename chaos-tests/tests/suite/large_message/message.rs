@@ -1,8 +1,8 @@
-//! Messages of any size that can be told apart at every place.
+//! Generates messages of any size that differ from each other at every position.
 
 use std::fmt::Write;
 
-/// The size that the promise is about.
+/// The message size that the guarantee covers.
 pub(crate) const LARGE_BYTES: usize = 50_000_000;
 /// Less than one piece of a body (256 KiB).
 pub(crate) const SMALL_BYTES: usize = 200_000;
@@ -31,7 +31,7 @@ pub(crate) fn message(number: u64, bytes: usize) -> String {
         text.push_str("\r\n");
     }
     text.truncate(bytes - 2);
-    // A line end may have been cut in two.
+    // The cut may have split a line ending.
     let whole = text.trim_end_matches(['\r', '\n']).len();
     text.truncate(whole);
     text.push_str("\r\n");

@@ -1,4 +1,4 @@
-//! Looks at the memory of all nodes all the time, and at how long they hear nothing of each other.
+//! Continuously samples each node's memory, and how long it has not heard from the other nodes.
 
 use std::fmt;
 use std::fs;
@@ -13,21 +13,21 @@ use chaos_tests::process::Cluster;
 use chaos_tests::process::limits::PATIENCE;
 use nix::unistd::Pid;
 
-/// Time between looks at the memory of the processes.
+/// Interval between memory samples.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
-/// Looks at their memory for each look at their metrics.
+/// Memory samples per metrics scrape.
 const LOOKS_PER_METRICS: u32 = 16;
-/// Write buffers hold so much of bodies before they are written out, in bytes.
+/// Bytes of bodies that write buffers hold before they are flushed.
 const BUFFERS_FULL: i64 = 64 << 20;
-/// How long metrics may take; one look is left out when they do not come.
+/// Timeout for a metrics scrape, after which the sample is skipped.
 const METRICS_WITHIN: Duration = Duration::from_secs(5);
 /// Silence after which a node counts as dead (`docs/developer/replication.md`).
 const DEAD_AFTER: Duration = Duration::from_millis(800);
-/// Leaders that have not moved for so long do so no more while all is well: nodes look every three seconds.
+/// Leaders that have not moved for this long are stable while the cluster is healthy: nodes check every three seconds.
 const AT_REST: Duration = Duration::from_secs(10);
-/// Silence that only a message can be the reason for, and no busy machine.
+/// A silence this long can only be caused by a message, not by a busy machine.
 const HELD_UP: Duration = Duration::from_secs(3);
-/// The metric of it.
+/// The metric for the silence.
 const SILENCE: &str = "holdfast_node_silence_seconds";
 
 /// Highest values of one node, in bytes.
@@ -42,10 +42,10 @@ struct NodeSeen {
     /// Before [`Watch::begin`] and since.
     before: Highest,
     since: Highest,
-    /// Buffers at the last look, and how often they fell by a lot.
+    /// The buffer size at the last sample, and how often it dropped sharply.
     buffers: i64,
     written_out: u32,
-    /// The longest that it heard nothing of another node, in seconds, since the watch was started.
+    /// The longest silence of another node since the watch started, in seconds.
     silence: f64,
 }
 
@@ -85,22 +85,22 @@ impl Watch {
         guard(&self.seen)
     }
 
-    /// Whether every node has written out full write buffers, more than once: what is freed is used again from then on.
+    /// Whether every node has flushed full write buffers more than once. From then on, freed memory is reused.
     pub(crate) fn have_write_buffers_been_full(&self) -> bool {
         self.seen().nodes.iter().all(|node| node.written_out > 1)
     }
 
-    /// From now on it counts.
+    /// Starts the measurement.
     pub(crate) fn begin(&self) {
         self.seen().has_begun = true;
     }
 
-    /// What each node's memory has grown by, write buffers and caches aside.
+    /// Returns each node's memory growth, excluding write buffers and caches.
     pub(crate) fn growths(&self) -> Vec<i64> {
         self.seen().nodes.iter().map(NodeSeen::growth).collect()
     }
 
-    /// Where each group's leader is, once they have all come to their places.
+    /// Returns the location of each group's leader once the leaders are stable.
     pub(crate) fn leaders_at_rest(&self, cluster: &Cluster) -> Vec<(u64, Option<String>)> {
         let (mut leaders, mut since) = (self.leaders(cluster), Instant::now());
         while since.elapsed() < AT_REST {
@@ -124,8 +124,8 @@ impl Watch {
         groups.iter().map(leader).collect()
     }
 
-    /// Nodes have heard of each other in time, but for moments in which the machine may have kept one of them from running.
-    /// Where there was none, and no disk was slow, every group is led from where it was.
+    /// Asserts that heartbeats arrived in time, except where the machine may have stalled a node. If there was no such stall and
+    /// no slow disk, also asserts that no leader moved.
     pub(crate) fn assert_heartbeats_were_on_time(&self, cluster: &Cluster, leaders: &[(u64, Option<String>)]) {
         for node in cluster.nodes() {
             let metrics = wait_for_metrics(cluster.port(node, 91));
@@ -142,7 +142,7 @@ impl Watch {
             .iter()
             .any(|node| node.silence >= DEAD_AFTER.as_secs_f64());
         let now = self.leaders(cluster);
-        // Told by now, if that was why.
+        // If a slow disk was the cause, it has been reported by now.
         let was_slow = cluster.events(&[]).iter().any(|kind| kind == "shelf-suspect");
         if !was_silent && !was_slow {
             assert_eq!(now, leaders, "leaders have changed: {self}");
@@ -200,7 +200,7 @@ impl Drop for Watch {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::Relaxed);
         if let Some(thread) = self.thread.take() {
-            // Its panic is that of a test that fails already.
+            // If the thread panicked, the test is already failing.
             let _ = thread.join();
         }
     }
@@ -221,7 +221,7 @@ fn look(nodes: &[(Pid, u16)], seen: &Mutex<Seen>, stop: &AtomicBool) {
             .zip(highest)
             .map(|((pid, port), highest)| {
                 let memory = anonymous_bytes(*pid);
-                // What it is made of can only be known while it is the highest.
+                // The breakdown of the peak can only be read while memory is at its peak.
                 let is_due = round.is_multiple_of(LOOKS_PER_METRICS) || memory.is_some_and(|bytes| bytes > highest);
                 (memory, is_due.then(|| metrics(*port)).flatten())
             })
@@ -259,7 +259,7 @@ fn most(metrics: &str, name: &str, label: &str) -> f64 {
     values.fold(0.0, f64::max)
 }
 
-/// The metrics of a node that may be busy.
+/// Waits for the metrics of a node that may be busy.
 fn wait_for_metrics(port: u16) -> String {
     let deadline = Instant::now() + PATIENCE;
     loop {

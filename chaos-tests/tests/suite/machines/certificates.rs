@@ -1,4 +1,4 @@
-//! The cluster orders its certificates from `pebble`, in a network of its own, while nodes die, join and are refused.
+//! The cluster orders its certificates from `pebble` in a private network, while nodes die, join and are refused.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -22,7 +22,7 @@ use rustls::{ClientConfig, ClientConnection, StreamOwned};
 use super::{eventually, expect, join, until};
 use crate::pebble::Pebble;
 
-/// Set on a machine that may make no namespaces, this leaves the test out.
+/// Set this environment variable to skip the test on a machine that cannot create namespaces.
 const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
 /// In the cluster's own zone, so the CA checks it by DNS.
 const MAIL: &str = "mail.demo.test";
@@ -142,7 +142,7 @@ fn a_node_shows_its_certificate_without_any_directory(site: &mut Site) {
 
 type Session = BufReader<StreamOwned<ClientConnection, TcpStream>>;
 
-/// A cluster, its CA, and what stands between them.
+/// A cluster, its CA, and the proxy between them.
 struct Site {
     cluster: Cluster,
     pebble: Pebble,
@@ -182,7 +182,7 @@ impl Site {
         site
     }
 
-    /// Adds the CA and a second name, and has each node answer DNS where resolvers ask.
+    /// Adds the CA and a second name, and makes each node serve DNS where resolvers query it.
     fn configure(&self, file: &Path, binding: &str) {
         let mut text = fs::read_to_string(file).expect("the demo wrote it");
         for node in self.cluster.nodes() {
@@ -202,7 +202,7 @@ impl Site {
         fs::write(file, text).expect("it can be written");
     }
 
-    /// A greeted client of IMAP over TLS that trusts only what `pebble` issues.
+    /// Connects over IMAPS, trusting only certificates from `pebble`, and reads the greeting.
     fn connect(&self, node: u16, name: &'static str) -> std::io::Result<Session> {
         let roots = tls::roots(&self.pebble.issuer()).expect("it was fetched");
         let config = ClientConfig::builder()
@@ -216,7 +216,7 @@ impl Site {
         Ok(session)
     }
 
-    /// Waits until these nodes show one trusted certificate for the name, other than `former`.
+    /// Waits until these nodes present the same trusted certificate for the name, other than `former`.
     #[track_caller]
     fn shown_by(
         &self,
@@ -254,12 +254,12 @@ impl Drop for Site {
     }
 }
 
-/// Port 80, as the CA finds it. It passes each request to all these nodes, and answers only what they all answer.
+/// A proxy on port 80 for the CA. It forwards each request to all these nodes, and answers only if they all agree.
 struct Door {
     ports: Vec<u16>,
-    /// It passes no request for this name.
+    /// Requests for this name are not forwarded.
     shut_for: Option<&'static str>,
-    /// It kills this process at the next request.
+    /// The process to kill at the next request.
     victim: Option<Pid>,
 }
 
@@ -292,7 +292,7 @@ impl Door {
             stream.read_to_string(&mut response).ok()?;
             Some(response.split_once("\r\n\r\n")?.1.to_owned())
         };
-        // A node that has not started yet holds up no order.
+        // A node that has not started yet does not block an order.
         let mut bodies: BTreeSet<String> = self.ports.iter().filter_map(ask).collect();
         let is_passed = bodies.len() == 1 && self.shut_for.is_none_or(|name| !head.contains(name));
         bodies.pop_first().filter(|_| is_passed).unwrap_or_default()

@@ -1,4 +1,4 @@
-//! Keys of nodes renew themselves, former and stolen ones open nothing, and mail programs resume their sessions at any node.
+//! Node keys renew automatically, old and stolen keys grant no access, and mail clients resume their TLS sessions at any node.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -73,7 +73,7 @@ fn a_wrong_name_takes_no_node_down_and_restored_nodes_wait_for_the_secrets() {
     restore_n3_on_the_machine_of_n2(&cluster);
     eventually(&cluster, "shelf show n3/shelf1", 0, "shelf1");
 
-    // Only n3 can open the secrets now, and it is away.
+    // Only n3 can decrypt the secrets now, and it is down.
     cluster.stop_node(3);
     cluster.stop_node(1);
     lose_system_disk(&cluster, 1);
@@ -88,7 +88,7 @@ fn a_wrong_name_takes_no_node_down_and_restored_nodes_wait_for_the_secrets() {
     eventually(&cluster, "backup run", 0, "");
 }
 
-/// Makes the mistake, and then deletes what the tool names.
+/// Makes that mistake, and then deletes the files that the tool names.
 fn restore_n3_on_the_machine_of_n2(cluster: &Cluster) {
     // Real machines all have the same paths.
     let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
@@ -106,7 +106,7 @@ fn restore_n3_on_the_machine_of_n2(cluster: &Cluster) {
     judge(&cluster.tool(&carried), 1, "node n3 still answers").unwrap();
     carried.push("--accept-risk");
     with_recovery_key(cluster, &carried);
-    // Its ports are those of the real n3, so it has not got as far as opening one.
+    // It has the same ports as the real n3, so it did not get as far as opening one.
     let mut node = Command::new(directory().join("holdfast-node"));
     let ended = node.arg("--config").arg(&file).args(["--node", "n3"]).output();
     judge(&ended.expect("it runs"), 1, "shelf1 belongs to node n2").unwrap();
@@ -143,7 +143,7 @@ fn renew_while_a_node_is_away(cluster: &mut Cluster) {
     start_a_month_later(cluster, 1);
     wait_for_renewals(cluster, &[1, 1, 0]);
 
-    // Neither n3 nor this tool has heard of the new keys.
+    // Neither n3 nor this tool knows of the new keys.
     fs::write(of_tool, unused).expect("it can be written");
     expect(cluster, "shelf show n1/shelf1", 0, "shelf1");
     cluster.start_node(3);
@@ -152,7 +152,7 @@ fn renew_while_a_node_is_away(cluster: &mut Cluster) {
     wait_for_renewals(cluster, &[1, 1, 0]);
 }
 
-/// No directory can be read here: only the inventories know the keys.
+/// No directory is readable here, so only the inventories know the keys.
 fn a_former_key_opens_nothing(cluster: &mut Cluster) {
     cluster.kill_all(&[1, 2, 3]);
     let (renewed, aside) = (cluster.node_dir(2).join(RENEWED), cluster.dir().join(RENEWED));
@@ -168,7 +168,7 @@ fn a_former_key_opens_nothing(cluster: &mut Cluster) {
         "{log}"
     );
     fs::rename(aside, renewed).expect("it is on the same disk");
-    // By the real clock its key is from the future, and it would renew that.
+    // By the real clock its key is from the future, so the node would renew it.
     start_a_month_later(cluster, 1);
 }
 
@@ -216,7 +216,7 @@ fn start_a_month_later(cluster: &mut Cluster, node: u16) {
     cluster.wait_until_up(node);
 }
 
-/// Waits until the tool and all nodes that run have saved keys that were renewed so often.
+/// Waits until the tool and all running nodes have saved keys with this renewal count.
 #[track_caller]
 fn wait_for_renewals(cluster: &Cluster, wanted: &[u32]) {
     let renewals = |dir: &Path| {
@@ -258,7 +258,7 @@ fn is_answered(cluster: &Cluster, dir: &Path, name: &str) -> bool {
 struct MailProgram(Arc<ClientConfig>);
 
 impl MailProgram {
-    /// Waits until a session with one node resumes at the other, and returns the program that did so.
+    /// Waits until a session with one node resumes at the other, and returns the client that did so.
     #[track_caller]
     fn shared_by(cluster: &Cluster, first: u16, second: u16) -> Self {
         let mut roots = RootCertStore::empty();

@@ -1,4 +1,4 @@
-//! A cluster of one shelf becomes one of three nodes, its mail in place.
+//! Grows a one-shelf cluster to three nodes, with its mail in place.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -39,7 +39,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     expect(&cluster, "group resize --replicas 3", 1, "need 3 shelves");
     expect(&cluster, "node drain n1", 1, "it has the only replica");
     add_nodes(&mut cluster);
-    // Nothing can be finished without n3, so the status stays what it is.
+    // Nothing can finish without n3, so the status does not change.
     cluster.kill(3);
     expect(&cluster, "group resize --replicas 3", 0, "voters of the directory: 3");
     eventually(&cluster, "status", 3, "resizing: 0 of 1 mail groups have 3 replicas");
@@ -106,7 +106,7 @@ fn sizes(status: &Value) -> Vec<usize> {
         .collect()
 }
 
-/// Waits until all is in order, and the groups have so many voters and no learners.
+/// Waits until the cluster is healthy, and the groups have the given number of voters and no learners.
 #[track_caller]
 fn wait_for_voters(cluster: &Cluster, voters: &[usize]) {
     let look = || {

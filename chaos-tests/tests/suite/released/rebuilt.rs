@@ -1,4 +1,4 @@
-//! All machines are gone, and the cluster comes back on others from its backup (DESIGN D31).
+//! Disaster recovery: all machines are lost, and the cluster is rebuilt on others from its backup (DESIGN D31).
 
 use std::fs::{self, File};
 use std::path::Path;
@@ -19,7 +19,7 @@ fn text(path: &Path) -> &str {
     path.to_str().expect("UTF-8")
 }
 
-/// Makes a backup beside the cluster's directory, and returns its place.
+/// Makes a backup beside the cluster's directory, and returns its location.
 fn back_up(cluster: &Cluster) -> String {
     let place = cluster.dir().with_file_name("backup");
     fs::create_dir(&place).expect("a directory can be made");
@@ -27,7 +27,7 @@ fn back_up(cluster: &Cluster) -> String {
     text(&place).to_owned()
 }
 
-/// What an administrator does who has lost the recovery key, too.
+/// Recovers as an administrator who has also lost the recovery key.
 pub(super) fn on_one_node_with_the_backup_key(cluster: &mut Cluster) {
     let place = back_up(cluster);
     let key = cluster.burn_down(1, 3).join("admin/backup.key");
@@ -39,7 +39,7 @@ fn wait_for(what: &str, holds: impl Fn() -> bool) {
     patiently(|()| true, || holds().then_some(()).ok_or(())).expect(what);
 }
 
-/// The Message-IDs that wait for other sites for a reason.
+/// Returns the Message-IDs of outbound mail that is queued for this reason.
 fn queued(cluster: &Cluster, reason: &str) -> Vec<Value> {
     let rows = cluster.queued().into_iter().filter(|row| row["reason"] == reason);
     let mut ids = Vec::from_iter(rows.map(|row| row["message_id"].clone()));
@@ -136,7 +136,7 @@ fn a_cluster_comes_back_from_its_backup_and_the_recovery_key_and_sends_nothing_t
 
     assert_eq!(dkim_keys(&cluster), keys);
     done(&cluster.tool(&["check"]));
-    // The same paper opens the new CA, and the new cluster can be backed up.
+    // The same recovery key unlocks the new CA, and the new cluster can be backed up.
     super::renew_certificates(&cluster, &recorded.recovery_key);
     assert!(cluster.told(&["backup", "status"])["place"].is_null());
     let next = cluster.dir().with_file_name("next");

@@ -1,4 +1,4 @@
-//! The text beside the archive of a release: what has to be found in it, one fact a line, as `record.py` writes it.
+//! Parses the record beside a release's archive: the expected contents, one fact per line, as `record.py` writes them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -6,10 +6,10 @@ use std::path::Path;
 
 use serde_json::Value;
 
-/// What the text beside an archive says.
+/// The record beside an archive.
 pub(super) struct Recorded {
     pub(super) recovery_key: String,
-    /// Rows that the operator's tool told, each with the words of the command.
+    /// Rows that the operator's tool printed, each with the command's arguments.
     pub(super) rows: Vec<(Vec<String>, Value)>,
     /// Facts of `remember.py`.
     pub(super) facts: BTreeSet<String>,
@@ -51,7 +51,7 @@ impl Recorded {
     }
 }
 
-/// Whether `row` says all that `recorded` says. Later releases may say more.
+/// Whether `row` contains everything in `recorded`. Later releases may add more.
 pub(super) fn says(row: &Value, recorded: &Value) -> bool {
     match (row, recorded) {
         (Value::Object(row), Value::Object(recorded)) => recorded
