@@ -1,5 +1,4 @@
-//! Asks a majority of the system group, again and again, what the cluster consists of. The zone and the floating addresses
-//! rest on the answers.
+//! Polls a majority of the system group for the cluster topology. The DNS zone and the floating addresses depend on the answers.
 //!
 //! Invariant: an answer covers every change that was committed before [`Confirmed::asked_at`].
 
@@ -17,7 +16,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 use crate::contact::limits::{CONTACT_EVERY, CONTACT_LASTS, CONTACT_WITHIN};
 use crate::limits::PLACEMENT_PAUSE;
 
-/// What a majority has confirmed.
+/// A topology that a majority has confirmed.
 #[derive(Clone)]
 pub struct Confirmed {
     asked_at: Instant,
@@ -27,13 +26,13 @@ pub struct Confirmed {
 }
 
 impl Confirmed {
-    /// Until when the node may act on it.
+    /// When the confirmation expires.
     pub fn until(&self) -> Instant {
         self.asked_at + CONTACT_LASTS
     }
 }
 
-/// See the module.
+/// Polls the system group, and caches the last confirmed topology.
 pub struct Contact {
     replicator: NodeReplicator,
     last: Option<Confirmed>,
@@ -49,11 +48,11 @@ impl Contact {
         }
     }
 
-    /// Asks when that is due, or the directory has changed. `None` if no majority answers in time. Cancel safe.
+    /// Polls when the interval expires or the directory changes. Returns `None` if no majority answers in time. Cancel safe.
     pub async fn next(&mut self) -> Option<Confirmed> {
         let change = async {
             let Some(last) = &self.last else { return pending().await };
-            // One change seldom comes alone.
+            // Debounce: changes often come in bursts.
             sleep(PLACEMENT_PAUSE).await;
             self.replicator.applied_beyond(GroupId::SYSTEM, Some(last.token)).await;
         };

@@ -25,26 +25,26 @@ pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
 
 /// The local node as a member of the cluster.
 pub struct NodeContext {
-    /// What the cluster was founded as.
+    /// The plan from which the cluster was bootstrapped.
     pub plan: FoundingPlan,
     pub id: NodeId,
-    /// Its name.
+    /// The name of this node.
     pub name: String,
-    /// What it was started with.
+    /// The cluster file as it was at startup.
     pub config: ClusterConfig,
     pub started: Instant,
     pub names: Arc<Names>,
     pub machines: Arc<Machines>,
     pub shelves: Arc<Shelves>,
-    /// What those share.
+    /// The resources that the shelves share.
     pub pool: SharedPool,
     /// The key that other nodes and administrators see.
     pub key: Arc<OwnKey>,
     pub replicator: NodeReplicator,
     pub journal: Journal,
-    /// Where replicas belong, as the directory said last.
+    /// The replica placement, as last read from the directory.
     pub known: watch::Sender<Known>,
-    /// The shelves of the cluster that were nearly full lately.
+    /// The shelves of the cluster that were recently nearly full.
     pub filled: watch::Sender<BTreeSet<ShelfId>>,
     /// The highest level that this program knows.
     pub knows: Level,
@@ -82,7 +82,7 @@ impl NodeContext {
         crowded.collect()
     }
 
-    /// How a shelf of this node is.
+    /// Returns the status of one shelf of this node.
     pub fn shelf_row(&self, shelf: &KeptShelf) -> ShelfRow {
         let groups = self.known.borrow().groups.clone();
         let mut rows = groups.values().flatten();
@@ -99,7 +99,7 @@ impl NodeContext {
         here.map(|status| self.replica(status, &health)).collect()
     }
 
-    /// What is wrong with the clock of this node, in words.
+    /// Describes the problem with this node's clock, if there is one.
     pub fn clock_ailment(&self) -> Option<String> {
         clock_ailment(self.replicator.clock())
     }
@@ -132,7 +132,7 @@ impl NodeContext {
         }
     }
 
-    /// Why no client should be sent here, if there is a reason.
+    /// Returns the reason why no client should be sent to this node, if there is one.
     pub fn ailment(&self) -> Option<&'static str> {
         if *self.stopping.borrow() {
             return Some("stopping");
@@ -142,7 +142,7 @@ impl NodeContext {
     }
 }
 
-/// What is wrong with a clock, in words.
+/// Describes the problem with a clock, if there is one.
 fn clock_ailment(clock: ClockStatus) -> Option<String> {
     let seconds = |ms: i64| {
         let way = if ms < 0 { "behind" } else { "ahead" };

@@ -1,6 +1,6 @@
-//! The worker that enters and renews the key of this node, and looks after the secrets of the cluster.
+//! The worker that registers and renews the key of this node, and maintains the secrets of the cluster.
 //!
-//! Invariant: each round works its step out anew from the key file and the directory. So it can end at any point.
+//! Invariant: each round derives its step from the key file and the directory, so it can be interrupted at any point.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -33,7 +33,7 @@ pub struct KeyKeeper {
     srs_keys: SrsKeySink,
     /// The public key of the CA.
     authority: Vec<u8>,
-    /// How far the clock by which this node's key ages is ahead. Tests set it.
+    /// An offset added to the clock when the age of the key is computed. Tests set it.
     ahead: Duration,
 }
 
@@ -56,10 +56,10 @@ impl Opened {
     }
 }
 
-/// Since when something has been unfinished, as far as this node has seen.
+/// When this node first saw each pending condition.
 #[derive(Default)]
 struct Since {
-    /// Its key is not entered.
+    /// Its key is not registered in the directory.
     entering: Option<Instant>,
     /// A secret is not sealed to exactly the present keys.
     unsealed: Option<Instant>,
@@ -86,7 +86,7 @@ impl Worker for KeyKeeper {
         let (mut news, mut since) = (machines.subscribe(), Since::default());
         loop {
             if let Err(error) = self.round(&mut since).await {
-                tracing::debug!(%error, "keys and secrets wait for the next round");
+                tracing::debug!(%error, "key rotation failed, will retry");
             }
             let _ = timeout(KEYS_EVERY, news.changed()).await;
         }
@@ -114,7 +114,7 @@ impl KeyKeeper {
     }
 
     async fn round(&self, since: &mut Since) -> anyhow::Result<()> {
-        // The inventory first: it is then ahead only of a directory that has forgotten something.
+        // Read the inventory first. It can then be ahead of the directory only if the directory has lost data.
         let inventory = self.local.machines.now();
         let keys = self.local.key.keys();
         let openers = keys.openers()?;
@@ -179,7 +179,7 @@ impl KeyKeeper {
         Ok(())
     }
 
-    /// The recipients and the step for each secret, and for how long one of them has not fitted its recipients.
+    /// Returns the recipients and the step for each secret, and how long any secret has been sealed to the wrong set of keys.
     fn plan_secrets<'s>(
         &self,
         secrets: &'s [Opened],
@@ -233,7 +233,7 @@ impl KeyKeeper {
         Ok(Opened { name, keyring, content })
     }
 
-    /// A series of failures makes one event.
+    /// Sets or clears the key warning. Consecutive failures produce one event.
     fn warn(&self, trouble: Option<String>) {
         let NodeContext {
             key,
@@ -268,7 +268,7 @@ impl KeyKeeper {
         Ok(())
     }
 
-    /// Renews the key, or forgets the former one.
+    /// Renews the key, or deletes the former one.
     async fn replace(&self, keys: Arc<Keys>, step: KeyStep, now_s: u64) -> anyhow::Result<()> {
         let local = self.local.clone();
         let replace = move || {
@@ -282,7 +282,7 @@ impl KeyKeeper {
         spawn_blocking(replace).await?
     }
 
-    /// Makes, replaces or seals a secret anew, if that is up to this node.
+    /// Creates, replaces or reseals a secret, if this node is responsible for that.
     async fn tend_secret(&self, secret: &Opened, to: &Recipients, step: &SecretStep) -> anyhow::Result<()> {
         let (name, old) = (secret.name, secret.keyring.secret.as_ref());
         if matches!(step, SecretStep::Rest | SecretStep::Await(_)) {

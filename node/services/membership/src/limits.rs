@@ -2,83 +2,83 @@
 
 use std::time::Duration;
 
-/// Block cache while new shelves are made, in bytes: they hold next to nothing.
+/// Block cache size while new shelves are created, in bytes. They are almost empty.
 pub const NEW_SHELVES_CACHE_BYTES: usize = 1 << 20;
-/// A call into a shelf's disk that takes this long is a warning.
+/// A disk call that takes this long logs a warning.
 pub const SLOW_AFTER: Duration = Duration::from_secs(1);
-/// So many slow calls within [`SLOW_CALLS_FOR`] take leadership from a shelf, too.
+/// This many slow calls within [`SLOW_CALLS_FOR`] also move leadership away from a shelf.
 pub const SLOW_CALLS_MAX: usize = 5;
 /// See [`SLOW_CALLS_MAX`].
 pub const SLOW_CALLS_FOR: Duration = Duration::from_secs(30);
-/// A call into a shelf's disk that takes this long takes leadership from that shelf (DESIGN D11).
+/// A disk call that takes this long moves leadership away from the shelf (DESIGN D11).
 pub const UNFIT_AFTER: Duration = Duration::from_secs(3);
-/// A call into a shelf's disk that takes this long ends the use of that shelf (DESIGN D11).
+/// A disk call that takes this long takes the shelf out of use (DESIGN D11).
 pub const STALLED_AFTER: Duration = Duration::from_secs(10);
 /// A shelf that is not open after this long is reported as stalled.
 pub const SHELF_OPEN_TIMEOUT: Duration = Duration::from_secs(60);
-/// How long a shelf may take to be probed for an administrator: its log is read twice when it is not in use.
+/// Timeout for an administrator's probe of a shelf. The probe reads the log twice if the shelf is not in use.
 pub const PROBED_WITHIN: Duration = Duration::from_secs(60);
-/// Time between looks at the calls in flight.
+/// Interval between checks of the calls in flight.
 pub const WATCH_EVERY: Duration = Duration::from_millis(250);
-/// Misreads within [`MISREADS_FOR`] that take leadership from a shelf: single ones happen to good disks.
+/// This many misreads within [`MISREADS_FOR`] move leadership away from a shelf. Good disks misread occasionally.
 pub const MISREADS_MAX: usize = 10;
 /// See [`MISREADS_MAX`].
 pub const MISREADS_FOR: Duration = Duration::from_secs(60);
-/// For so long `holdfast shelf explain` tells of a misread of a shelf that is well.
+/// How long `holdfast shelf explain` shows a misread of a healthy shelf.
 pub const MISREADS_SHOWN_FOR: Duration = Duration::from_secs(86_400);
-/// A shelf that is in trouble again within this time has to be well for twice as long before it leads.
+/// If a shelf has another fault within this time, its probation doubles.
 pub const RELAPSE_WITHIN: Duration = Duration::from_secs(3_600);
-/// The longest that this becomes, in times of the shortest.
+/// The longest probation, as a multiple of the shortest.
 pub const PROBATION_TIMES_MAX: u32 = 16;
-/// Time until a shelf that cannot be used is tried again, the first time; it doubles up to [`LOOK_AGAIN_MAX`].
+/// Initial delay before an unusable shelf is retried. It doubles up to [`LOOK_AGAIN_MAX`].
 pub const LOOK_AGAIN_MIN: Duration = Duration::from_secs(1);
 /// See [`LOOK_AGAIN_MIN`].
 pub const LOOK_AGAIN_MAX: Duration = Duration::from_secs(15);
-/// What is remembered of attempts with a shelf that is in trouble: its judgement rests on the last ones.
+/// The number of recent attempts retained for a faulty shelf. The verdict is based on them.
 pub const TRIALS_MAX: usize = 50;
-/// Of these, and of misreads, the last ones are shown as evidence.
+/// The number of recent attempts, and of misreads, shown as evidence.
 pub const EVIDENCE_SHOWN: usize = 4;
-/// After this time everything on a shelf is read again, so that rot is found while other copies are good.
+/// Interval between scrubs of a shelf. A scrub finds bit rot while other copies are still good.
 pub const SCRUB_EVERY: Duration = Duration::from_secs(7 * 86_400);
-/// How often is looked whether it is time for that.
+/// Interval between checks of whether a scrub is due.
 pub const SCRUB_LOOK_EVERY: Duration = Duration::from_secs(3_600);
-/// When a shelf that was opened goes on with a scrub that was interrupted.
+/// Delay after opening a shelf before an interrupted scrub resumes.
 pub const SCRUB_RESUMED_AFTER: Duration = Duration::from_secs(60);
-/// How fast that reads, at most: a shelf of ten terabytes in less than a week.
+/// The rate limit of a scrub. It covers a shelf of ten terabytes in less than a week.
 pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How fast garbage collection copies bodies, at most. The disk reads them once and writes them twice.
 pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How long garbage collection pauses after an error.
 pub const GARBAGE_RETRY_AFTER: Duration = Duration::from_secs(60);
-/// Least time between two events about pieces of one shelf that were replaced outside of a scrub.
+/// Minimum interval between two events about pieces of one shelf that were repaired outside of a scrub.
 pub const MENDS_TOLD_EVERY: Duration = Duration::from_secs(60);
-/// How long other replicas may take to hand over a good copy of a damaged piece.
+/// Timeout for fetching a good copy of a damaged piece from other replicas.
 pub const MEND_WITHIN: Duration = Duration::from_secs(10);
 /// Time between checks of the permissions of a shelf in use.
 pub const ACCESS_EVERY: Duration = Duration::from_secs(2);
-/// Time between looks at the free space of a shelf.
+/// Interval between checks of the free space of a shelf.
 pub const SPACE_EVERY: Duration = Duration::from_secs(2);
-/// A shelf whose file system cannot be asked for its room so many times in a row is cut off.
+/// A shelf is taken out of use after this many consecutive failed free space checks.
 pub const SPACE_UNANSWERED_MAX: u32 = 2;
-/// A shelf that is damaged again within this time after it began anew is left to a human.
+/// A shelf that is damaged again within this time after its reinitialization is left to an administrator.
 pub const RENEWED_WITHIN: Duration = Duration::from_secs(24 * 3_600);
-/// Time between looks at whether every replica is where it ought to be, while the directory stays as it is.
+/// Interval between placement checks while the directory does not change.
 pub const PLACEMENT_EVERY: Duration = Duration::from_secs(1);
-/// Pause between two such looks in any case: each asks all nodes, and reads the directory when that has changed.
+/// Minimum pause between two placement checks. Each asks all nodes, and reads the directory if that has changed.
 pub const PLACEMENT_PAUSE: Duration = Duration::from_millis(100);
-/// When a group is seen to again whose members are changing.
+/// Delay before the next step for a group whose members are changing.
 pub const MENDED_AGAIN_AFTER: Duration = Duration::from_millis(100);
-/// Groups that one node compares at once because it is time for it: shelves keep a view of each until its turn comes.
+/// Maximum number of concurrent scheduled group comparisons on one node. Shelves hold a view of each group until it is compared.
 pub const COMPARED_AT_ONCE: usize = 8;
 /// The replicas of a group are compared this often, each time at one entry of its log.
 pub const COMPARED_EVERY: Duration = Duration::from_secs(86_400);
-/// The first time after this, once a node leads the group: it has other things to do just then.
+/// Delay before the first comparison after a node becomes the leader of a group. A new leader is busy.
 pub const COMPARED_FIRST_AFTER: Duration = Duration::from_secs(3_600);
 /// When replicas of a group were found to differ, they are compared again after this time.
 pub const COMPARED_AGAIN_AFTER: Duration = Duration::from_secs(600);
-/// Time between looks for replicas that have stopped by themselves: each is started anew.
+/// Interval between checks for replicas that have stopped by themselves. Each is restarted.
 pub const RESTARTED_EVERY: Duration = Duration::from_secs(10);
-/// What is left of a disk for a shelf to go on with: for its log, for what waits in memory, and for merging files.
+/// The free space that a shelf needs to keep working: for its log, for flushes and for compaction.
 pub const WORKING_BYTES: u64 = 8 << 30;
 /// Time between looking up the addresses of the other nodes.
 pub const PEERS_EVERY: Duration = Duration::from_secs(60);
@@ -88,9 +88,9 @@ pub const WATCHED_NODES_EVERY: Duration = Duration::from_secs(10);
 pub const INVENTORY_EVERY: Duration = Duration::from_secs(2);
 /// The age at which a node renews its key. A key never expires: the cluster may be down for longer.
 pub const KEY_RENEWED_AFTER: Duration = Duration::from_secs(30 * 86_400);
-/// How often a node looks at its key and at the secrets of the cluster.
+/// Interval between checks of the node's key and the cluster's secrets.
 pub const KEYS_EVERY: Duration = Duration::from_secs(1);
-/// How long the directory may fail to take a node's key before the node warns.
+/// How long registering a node's key in the directory may fail before the node warns.
 pub const KEY_ENTERED_WITHIN: Duration = Duration::from_secs(600);
 /// How long one node may take to seal a secret for all. Then every node that can open it does so, and those without it warn.
 pub const SECRET_SEAL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -98,7 +98,7 @@ pub const SECRET_SEAL_TIMEOUT: Duration = Duration::from_secs(10);
 pub const SECRET_LOST_AFTER: Duration = Duration::from_secs(60);
 /// The age at which the cluster makes a new key for TLS session tickets. A key opens tickets for as long again.
 pub const TICKET_KEY_RENEWED_AFTER: Duration = Duration::from_secs(6 * 3_600);
-/// Keys for the keys of ordered certificates that the cluster keeps, the present one included. Each removal of a node adds one.
+/// The number of wrapping keys retained for ordered certificates, including the current one. Each removal of a node adds one.
 pub const WRAPPERS_KEPT: usize = 16;
 /// How long a shelf gets to write what is queued and to close.
 pub const SHELF_END_WITHIN: Duration = Duration::from_secs(8);
@@ -106,7 +106,7 @@ pub const SHELF_END_WITHIN: Duration = Duration::from_secs(8);
 // The renewals last longer than the ten years of a node's certificate.
 const _: () = assert!(KEY_RENEWED_AFTER.as_secs() * cluster_config::limits::KEY_RENEWALS_MAX as u64 > 3_653 * 86_400);
 const _: () = assert!(WATCH_EVERY.as_millis() < SLOW_AFTER.as_millis());
-// Calls that follow on each other can be slow so often.
+// Consecutive slow calls must be able to reach the limit within the window.
 const _: () = assert!(SLOW_CALLS_MAX as u64 * UNFIT_AFTER.as_secs() < SLOW_CALLS_FOR.as_secs());
 const _: () = assert!(SLOW_AFTER.as_millis() < UNFIT_AFTER.as_millis());
 const _: () = assert!(shelf::limits::FIRST_MARK_WAIT.as_secs() < SHELF_OPEN_TIMEOUT.as_secs());

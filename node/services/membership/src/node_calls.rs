@@ -1,4 +1,4 @@
-//! Asks another node at its port for administrators. This node shows its own key there, which opens only a few calls.
+//! Calls another node on its admin port. This node authenticates with its own key, which is authorized for only a few calls.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use tokio_rustls::TlsConnector;
 use crate::context::NodeContext;
 use crate::machines::Machines;
 
-/// See the module. Cheap to clone.
+/// A client for the admin ports of other nodes. Cheap to clone.
 #[derive(Clone)]
 pub struct NodeCalls {
     machines: Arc<Machines>,
@@ -29,10 +29,10 @@ impl NodeCalls {
         Ok(Self { machines, tls })
     }
 
-    /// The caller bounds the time.
+    /// Sends one call to `node`. The caller must apply a timeout.
     ///
     /// # Errors
-    /// When the node is not reached, is no member of the cluster, or says no.
+    /// When the node is unreachable, is not a member of the cluster, or returns an error.
     pub async fn ask<C: Call>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
         let entry = self.machines.now().node(node.name.as_str()).map(|entry| entry.id);
         let id = entry.context("it is only in the cluster file")?;

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 /// How often a node with a zone or floating addresses asks a majority of the system group.
 pub const CONTACT_EVERY: Duration = Duration::from_secs(1);
-/// How long it waits for one answer.
+/// The timeout for one answer.
 pub const CONTACT_WITHIN: Duration = Duration::from_secs(2);
-/// How long an answer counts. After that the zone answers SERVFAIL, and the kernel drops the floating addresses.
+/// How long an answer is valid. After that the zone answers SERVFAIL, and the kernel drops the floating addresses.
 pub const CONTACT_LASTS: Duration = Duration::from_secs(8);
 
 mail_model::limits_table!("node: dns":

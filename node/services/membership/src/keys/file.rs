@@ -1,7 +1,7 @@
-//! The file of a renewed key, in the state directory. It has PEM sections: the present key, the former one while a secret is
-//! sealed to it, and the lineage, newest first.
+//! The file that stores a renewed key, in the state directory. It has PEM sections: the current key, the former one while a
+//! secret is sealed to it, and the certificate lineage, newest first.
 //!
-//! Invariant: the file is replaced whole and durably, and only its owner can read it.
+//! Invariant: the file is replaced atomically and durably, and only its owner can read it.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
@@ -16,7 +16,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use super::own::Keys;
 
-/// Its name.
+/// The file name.
 pub(super) const FILE: &str = "renewed.key";
 const MODE: u32 = 0o600;
 
@@ -34,14 +34,14 @@ pub(super) fn read(dir: &Path) -> anyhow::Result<Option<Keys>> {
     Ok(Some(keys))
 }
 
-/// Blocks.
+/// Writes the key file. Blocks.
 pub(super) fn write(dir: &Path, keys: &Keys) -> anyhow::Result<()> {
     let private = keys.private().map(|key| section("PRIVATE KEY", key.secret_der()));
     let public = keys.chain().iter().map(|one| section("CERTIFICATE", one));
     write_private(dir, FILE, &private.chain(public).collect::<String>())
 }
 
-/// Replaces a file that has keys in it, whole and durably. Blocks.
+/// Replaces a file of private keys atomically and durably. Blocks.
 pub fn write_private(dir: &Path, name: &str, text: &str) -> anyhow::Result<()> {
     let (path, temporary) = (dir.join(name), dir.join(format!("{name}.tmp")));
     let replace = || {

@@ -10,10 +10,10 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use super::own::Keys;
 use super::seal::{Opener, Recipients, Seal};
 
-/// The commands that give `heir` the secret, which the key of the former CA (PKCS #8) opens.
+/// Returns the commands that give `heir` the secret. The key of the former CA (PKCS #8) decrypts it.
 ///
-/// They enter the keys of all nodes first. An envelope for a key that is not entered would count as a leak, and every certificate
-/// and DKIM key would be replaced.
+/// The commands register the keys of all nodes first. An envelope for an unregistered key would count as a leak, and every
+/// certificate and DKIM key would be replaced.
 pub fn inherit(
     secret: &SealedSecret,
     (former, authority): (ClusterId, &[u8]),

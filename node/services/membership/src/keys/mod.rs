@@ -26,7 +26,7 @@ pub use self::own::OwnKey;
 pub use self::tickets::Tickets;
 pub use self::wrappers::Wrappers;
 
-/// How an administrator gives a node a key that counts.
+/// Returns the instructions for issuing a valid key to a node.
 pub fn remedy(name: &str, state_dir: &Path) -> String {
     let dir = state_dir.display();
     format!(

@@ -1,6 +1,7 @@
-//! The key that this node shows in handshakes. Every TLS set-up of the node asks here, so a renewal needs no restart.
+//! The key that this node presents in handshakes. Every TLS configuration of the node resolves it here, so a renewal needs no
+//! restart.
 //!
-//! Invariant: `node.pem` says which admission counts. The node ignores a renewed key that comes from another one.
+//! Invariant: `node.pem` determines the valid admission. The node ignores a renewed key from another admission.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -64,7 +65,7 @@ impl Keys {
         self.private().map(Opener::of).collect()
     }
 
-    /// This node, and what the directory enters of its present key.
+    /// Returns this node's id and the directory entry for its current key.
     pub(crate) fn to_enter(&self, opener: &Opener) -> (NodeId, NodeKey) {
         let entry = self.lineage().entry();
         let key = NodeKey {
@@ -102,11 +103,11 @@ impl Keys {
     }
 }
 
-/// See the module.
+/// The current keys of this node, replaceable at run time.
 pub struct OwnKey {
     state_dir: PathBuf,
     keys: RwLock<Arc<Keys>>,
-    /// What is wrong with it, in words.
+    /// A description of the current problem with the key.
     trouble: RwLock<Option<String>>,
 }
 

@@ -15,20 +15,20 @@ use super::seal::Recipients;
 use crate::limits::{KEY_RENEWED_AFTER, SECRET_LOST_AFTER, SECRET_SEAL_TIMEOUT};
 use crate::machines::key_entry;
 
-/// What a node does with its key.
+/// The next step for the key of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyStep {
     /// Nothing.
     Wait,
-    /// It has the directory enter the key.
+    /// Register the key in the directory.
     Enter,
-    /// It deletes the former key.
+    /// Delete the former key.
     Forget,
-    /// It makes the next key.
+    /// Generate the next key.
     Renew,
-    /// It warns: the key no longer counts.
+    /// Warn that the key is no longer valid.
     Outdated,
-    /// It warns: the key is due, and cannot be renewed once more.
+    /// Warn that the key is due for renewal but has reached the renewal limit.
     Exhausted,
 }
 
@@ -62,7 +62,7 @@ pub(crate) fn key_step(
     }
 }
 
-/// Who is to get secrets. A recovered directory may list a node or a key that the inventory knows to be gone.
+/// Returns the nodes that receive secrets. A recovered directory may list a node or key that the inventory knows to be gone.
 pub(crate) fn recipients(keyring: &Keyring, inventory: &Inventory) -> Recipients {
     let present = keyring.keys.iter().filter(|(node, key)| {
         let is_outranked = |known: &KeyEntry| known.rank() > key_entry(**node, key).rank();
@@ -71,7 +71,7 @@ pub(crate) fn recipients(keyring: &Keyring, inventory: &Inventory) -> Recipients
     present.map(|(node, key)| (*node, key.encryption)).collect()
 }
 
-/// The first node to look after a secret: of those that answer, the one that is most likely to open it.
+/// Picks the node that maintains a secret: the reachable node that is most likely to be able to open it.
 pub(crate) fn sealer(secret: Option<&SealedSecret>, to: &Recipients, dead: &BTreeSet<NodeId>) -> Option<NodeId> {
     let rank = |node: &NodeId| {
         let mut envelopes = secret.iter().flat_map(|secret| &secret.envelopes);
@@ -81,7 +81,7 @@ pub(crate) fn sealer(secret: Option<&SealedSecret>, to: &Recipients, dead: &BTre
     to.keys().copied().filter(|node| !dead.contains(node)).min_by_key(rank)
 }
 
-/// What a node knows when it decides about a secret.
+/// The inputs to a node's decision about a secret.
 #[derive(Clone, Copy)]
 pub(crate) struct Outlook<'a> {
     pub(crate) own: NodeId,
@@ -91,24 +91,24 @@ pub(crate) struct Outlook<'a> {
     pub(crate) dead: &'a BTreeSet<NodeId>,
     /// For how long some node has lacked an envelope, or had one that it must not have.
     pub(crate) waited: Duration,
-    /// For how much of that time no node has come, gone or entered a key.
+    /// For how much of that time no node has joined, left or registered a key.
     pub(crate) stable: Duration,
 }
 
-/// What a node does with a secret.
+/// The next step for a secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SecretStep {
     /// Nothing.
     Rest,
-    /// It makes the secret, or writes the next version if one is due.
+    /// Create the secret, or write the next version if one is due.
     Tend,
-    /// It waits for these nodes, which may be able to open the secret.
+    /// Wait for these nodes, which may be able to open the secret.
     Await(Vec<NodeId>),
-    /// It replaces the secret, which no node can open any more.
+    /// Replace the secret, which no node can open any more.
     Replace,
 }
 
-/// A lasting secret is given up only when no other node can open it, however long that node is away.
+/// Decides the next step. A lasting secret is replaced only when no other node can open it, however long that node is away.
 pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, outlook: Outlook<'_>) -> SecretStep {
     let Outlook { own, dead, waited, .. } = outlook;
     let is_sealer = sealer(keyring.secret.as_ref(), to, dead) == Some(own);
@@ -140,14 +140,14 @@ pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, outlook: Outlook<'
     }
 }
 
-/// How the envelopes of a secret fit its recipients.
+/// How the envelopes of a secret match its recipients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fit {
-    /// Each has one for its present key.
+    /// Each recipient has an envelope for its current key.
     Whole,
-    /// One has joined, or has another key: the secret is sealed anew.
+    /// A recipient has joined or changed its key, so the secret must be resealed.
     Lacking,
-    /// A node knows it that must not: the secret is replaced.
+    /// A node that is no longer a recipient knows the secret, so it must be replaced.
     Leaked,
 }
 

@@ -15,7 +15,7 @@ use rustls::crypto::aws_lc_rs::hpke::{DH_KEM_P256_HKDF_SHA256_AES_256, DH_KEM_X2
 use rustls::crypto::hpke::{EncapsulatedSecret, Hpke, HpkePrivateKey, HpkePublicKey};
 use rustls::pki_types::PrivateKeyDer;
 
-/// What the encryption key of a node is derived for.
+/// The key derivation context for a node's encryption key.
 const CONTEXT: &str = "holdfast 2026-12 encryption key of a node";
 
 /// The public encryption key of each node that is to get a secret.
@@ -52,7 +52,7 @@ impl Seal {
         let authority = match name {
             // The key of the CA lasts for twenty years, and would open every recorded session of TLS 1.2.
             SecretName::TicketKeys => None,
-            // Without them only bounces of the last days are lost.
+            // Losing these keys loses only the bounces of the last few days.
             SecretName::SrsKeys => None,
             SecretName::CertificateKeys => Some(authority),
         };

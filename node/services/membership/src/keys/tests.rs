@@ -1,4 +1,4 @@
-//! Keys are renewed, shown and refused; secrets are sealed, and make tickets.
+//! Tests key renewal and verification, the sealing of secrets, and session tickets.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -92,7 +92,7 @@ impl Member {
         self.1.replace(keys).unwrap();
     }
 
-    /// What a thief or a backup has.
+    /// Returns a copy of the keys, as a thief or a backup would have.
     fn copy(&self) -> Self {
         let dir = tempfile::tempdir().unwrap();
         for file in fs::read_dir(self.0.path()).unwrap().map(Result::unwrap) {

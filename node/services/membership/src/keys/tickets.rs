@@ -1,11 +1,11 @@
-//! TLS session tickets that every node opens, so that a mail program resumes at any of them.
+//! TLS session tickets that every node can decrypt, so that a mail client can resume its session at any node.
 //!
 //! The secret is the present key, followed by the one before if there is one. A ticket is a random nonce and the cipher text
 //! (AES-256-GCM).
 //!
 //! Invariants
-//! - Each key is random: none tells anything about an earlier one.
-//! - A node uses no secret that is older than two periods. It then makes tickets with a key of its own.
+//! - Each key is random, and reveals nothing about an earlier one.
+//! - A node uses no secret that is older than two periods. It then falls back to a local key.
 
 use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -39,7 +39,7 @@ pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow
     Ok(Some(([&key, kept].concat(), now_ms)))
 }
 
-/// See the module.
+/// Encrypts and decrypts session tickets with the shared keys, or else with a local key.
 pub struct Tickets {
     local: Arc<dyn ProducesTickets>,
     /// The keys of the secret, and when it was made.
@@ -60,7 +60,7 @@ impl Tickets {
         *self.shared.write().unwrap_or_else(PoisonError::into_inner) = (keys.collect(), made_ms);
     }
 
-    /// What the first shared key makes of something, of those that can.
+    /// Applies `work` to each shared key, and returns the first success.
     fn with_shared(&self, work: impl Fn(&RandomizedNonceKey) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
         let (keys, made_ms) = &*self.shared.read().unwrap_or_else(PoisonError::into_inner);
         keys.iter().filter(|_| periods(*made_ms, now_ms()) < 2).find_map(work)

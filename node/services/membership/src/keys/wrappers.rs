@@ -19,7 +19,7 @@ use crate::limits::WRAPPERS_KEPT;
 
 const KEY_LEN: usize = 32;
 const MARK_LEN: usize = 8;
-/// What the mark of a wrapper is derived for.
+/// The key derivation context for the mark of a wrapper.
 const CONTEXT: &str = "holdfast 2026-12 mark of a key that wraps keys";
 
 /// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
@@ -37,7 +37,7 @@ pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow
     Ok(Some((content, now_ms)))
 }
 
-/// See the module.
+/// The decrypted wrapping keys, the current one first.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Wrappers(Vec<u8>);
 
@@ -77,12 +77,12 @@ impl Wrappers {
 
 #[cfg(any(test, feature = "testing"))]
 impl Wrappers {
-    /// Those of a new cluster.
+    /// Returns the wrapping keys of a new cluster.
     pub fn fresh() -> Self {
         Self(next_secret(None, 0).unwrap().unwrap().0)
     }
 
-    /// What follows these when a node is removed.
+    /// Returns the wrapping keys after the removal of a node.
     pub fn after_a_removal(&self) -> Self {
         Self(next_secret(Some((Fit::Leaked, &self.0, 0)), 0).unwrap().unwrap().0)
     }

@@ -11,10 +11,10 @@ use tokio::time::timeout;
 use super::Machines;
 use crate::limits::PEERS_EVERY;
 
-/// See the module.
+/// The worker that resolves the addresses of the other nodes.
 pub struct PeerAddresses {
     pub machines: Arc<Machines>,
-    /// What the cluster file says.
+    /// The peers listed in the cluster file.
     pub written: Vec<Peer>,
 }
 
@@ -31,7 +31,7 @@ impl Worker for PeerAddresses {
 }
 
 impl PeerAddresses {
-    /// An address that cannot be found stays as it was.
+    /// Resolves all peers. A peer keeps its previous address if the lookup fails.
     pub async fn find_all(&self) {
         let inventory = self.machines.now();
         let others = inventory.nodes.iter().filter(|node| node.id != self.machines.id);
@@ -55,7 +55,7 @@ impl PeerAddresses {
         for (host, port) in hosts {
             match lookup_host((host, port)).await {
                 Ok(addresses) => found.extend(addresses),
-                Err(error) => tracing::warn!(node = %node.name, host, %error, "the address of a node cannot be found"),
+                Err(error) => tracing::warn!(node = %node.name, host, %error, "failed to resolve the address of a node"),
             }
         }
         if !found.is_empty() {

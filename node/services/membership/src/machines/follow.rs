@@ -17,7 +17,7 @@ use super::Machines;
 use crate::limits::INVENTORY_EVERY;
 use crate::shelves::{Shelves, ToKeep};
 
-/// See the module.
+/// The worker that applies inventory changes to this node.
 pub struct Follower {
     pub machines: Arc<Machines>,
     pub shelves: Arc<Shelves>,
@@ -28,7 +28,7 @@ pub struct Follower {
 /// For each shelf: the revision of the inventory and the opening of the shelf that the last copy was for, and its writer.
 type Copies = BTreeMap<ShelfId, (((u64, u64), u64), JoinHandle<()>)>;
 
-/// Why a turn has opened no shelf.
+/// Why a pass opened no shelf.
 #[derive(Debug, thiserror::Error)]
 enum Obstacle {
     #[error("it cannot save its inventory: {0}")]
@@ -105,7 +105,7 @@ impl Follower {
         Ok(warnings.collect())
     }
 
-    /// What `holdfast status` says after a turn that has followed `inventory`. A shelf that is not opened has no row there.
+    /// Returns the problem that `holdfast status` shows after a pass over `inventory`. An unopened shelf has no status row.
     fn trouble(&self, inventory: &Inventory, obstacle: Option<&Obstacle>) -> Option<String> {
         let listed = &self.machines.own_entry(inventory)?.shelves;
         let unused = listed
@@ -134,7 +134,7 @@ impl Follower {
         )
     }
 
-    /// For `holdfast node restore`. Nobody waits for it, since a disk may hang.
+    /// Copies the inventory to each shelf, for `holdfast node restore`. Does not wait, because a disk may hang.
     fn copy_to_shelves(&self, copies: &mut Copies) {
         let inventory = self.machines.now();
         for kept in self.shelves.iter().filter(|_| inventory.needs_file()) {
@@ -149,7 +149,7 @@ impl Follower {
             let write = move || anyhow::Ok(kept.keep_copy(INVENTORY_FILE, inventory.to_toml()?.as_bytes())?);
             let writer = spawn_blocking(move || {
                 if let Err(error) = write() {
-                    tracing::warn!(%error, "a shelf lacks the newest inventory");
+                    tracing::warn!(%error, "failed to write the inventory to a shelf");
                 }
             });
             copies.insert(id, (wanted, writer));

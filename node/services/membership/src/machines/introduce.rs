@@ -1,5 +1,5 @@
-//! Enters this node's address into the directory after each start, and once the labels and weights of its founding shelves.
-//! Enters the node and its shelves again, with the same ids, if a recovered directory has forgotten them.
+//! Registers this node's address in the directory after each start, and the labels and weights of its initial shelves once.
+//! Registers the node and its shelves again, with the same ids, if a recovered directory has lost them.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use tokio::time::sleep;
 use super::{Machines, added_shelf, address};
 use crate::limits::INVENTORY_EVERY;
 
-/// See the module.
+/// The worker that registers this node in the directory.
 pub struct Introducer(pub Arc<Machines>, pub Directory);
 
 impl Worker for Introducer {
@@ -41,7 +41,7 @@ impl Introducer {
                      stop this node, remove the other one, and start this node again"
                 );
             }
-            tracing::debug!(%error, "the directory does not have this node's address yet");
+            tracing::debug!(%error, "failed to register this node's address in the directory, will retry");
             sleep(INVENTORY_EVERY).await;
         }
     }
@@ -74,7 +74,7 @@ impl Introducer {
                 .iter()
                 .any(|info| info.id == founded.id && info.record.traits.is_none())
             {
-                // Labels that were edited after the founding never counted, and must not start moves now.
+                // Labels that were edited after the bootstrap never took effect, and must not start moves now.
                 let written = own.shelves.iter().find(|dir| dir.name.as_str() == founded.name);
                 let weight = written.map_or(founded.weight, |dir| dir.weight);
                 let shelf = added_shelf(ShelfEntry {

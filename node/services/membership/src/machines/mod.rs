@@ -2,8 +2,8 @@
 //! `docs/developer/directory.md` has the states.
 //!
 //! Invariants
-//! - A removed node is barred before anybody here can see that it is removed. The same holds for a former key.
-//! - The inventory has this node and its shelves until the directory says that they are removed.
+//! - A removed node is barred before its removal becomes visible on this node. The same holds for a former key.
+//! - The inventory lists this node and its shelves until the directory says that they are removed.
 //!
 //! Must not know: where replicas belong, what administrators ask.
 
@@ -32,7 +32,7 @@ pub use self::follow::{Follower, read_file};
 pub use self::introduce::Introducer;
 pub use self::rows::{added_shelf, address, key_entry};
 
-/// See the module.
+/// This node's view of the nodes, shelves and keys of the cluster.
 pub struct Machines {
     id: NodeId,
     /// This node's table in the cluster file, at the start.
@@ -40,7 +40,7 @@ pub struct Machines {
     knows: Level,
     founded: Inventory,
     inventory: watch::Sender<Arc<Inventory>>,
-    /// What the next start would find.
+    /// The inventory as last saved to disk.
     saved: Arc<Mutex<Arc<Inventory>>>,
     /// The level that is in force in the system group.
     level: watch::Sender<Level>,
@@ -52,7 +52,7 @@ pub struct Machines {
     pub peers: PeerTable,
 }
 
-/// Whether the system group takes commands about nodes and shelves.
+/// Whether the system group accepts commands about nodes and shelves.
 pub fn can_change(topology: &Topology) -> bool {
     system_level(topology) >= Level::GROWTH
 }
@@ -62,7 +62,7 @@ fn system_level(topology: &Topology) -> Level {
     system.map_or(Level::FIRST, |info| info.record.level)
 }
 
-/// Has handshakes and connections go by the keys of an inventory.
+/// Makes handshakes and open connections use the keys of `inventory` for verification.
 fn check_keys(inventory: &Inventory, keys: &KnownKeys, peers: &PeerTable) {
     keys.set(&inventory.keys);
     let keys = keys.clone();
@@ -93,7 +93,7 @@ fn keep_own(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
 }
 
 impl Machines {
-    /// Begins with the inventory of the state directory.
+    /// Starts from the inventory in the state directory.
     pub fn new(
         id: NodeId,
         own: NodeConfig,
@@ -126,7 +126,7 @@ impl Machines {
         self.inventory.borrow().clone()
     }
 
-    /// Tells of each newer inventory.
+    /// Subscribes to inventory updates.
     pub fn subscribe(&self) -> watch::Receiver<Arc<Inventory>> {
         self.inventory.subscribe()
     }
@@ -142,7 +142,7 @@ impl Machines {
         *self.level.borrow() >= level
     }
 
-    /// Whether a chain that TLS has verified is that of a node which is not removed, with a key that counts.
+    /// Whether a chain that TLS has verified belongs to a node that is not removed, and has a valid key.
     pub fn is_member(&self, chain: &[CertificateDer<'_>]) -> bool {
         tls::peer_node(chain).is_ok_and(|node| !self.now().has_removed(node)) && self.keys.counts(chain)
     }
@@ -151,7 +151,7 @@ impl Machines {
         inventory.nodes.iter().find(|node| node.id == self.id)
     }
 
-    /// Takes note of what the directory says, unless that is old.
+    /// Merges the directory's topology into the inventory, unless it is stale.
     pub fn learn(&self, topology: &Topology) {
         let heard = rows::inventory(topology, &self.founded);
         self.inventory.send_if_modified(|known| {
@@ -190,7 +190,7 @@ impl Machines {
         spawn_blocking(write).await?
     }
 
-    /// Waits until this node hears that it is removed, or refused for its key. Names the peer if only a peer says so. Cancel safe.
+    /// Waits until this node learns that it is removed or its key is refused. Names the peer if only a peer says so. Cancel safe.
     pub async fn removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<(String, Refusal)> {
         let mut inventory = self.inventory.subscribe();
         tokio::select! {
@@ -198,12 +198,12 @@ impl Machines {
             (peer, why) = self.shut_out(is_silent) => return Some((self.names.node(peer), why)),
             _ = inventory.wait_for(|inventory| inventory.has_removed(self.id)) => {}
         }
-        // Without the file, the peers say it at the next start.
+        // If saving fails, the peers report the removal at the next start.
         let _ = self.save().await;
         None
     }
 
-    /// Waits until a peer bars this node while no other peer answers. One peer alone may be in the wrong hands.
+    /// Waits until a peer bars this node while no other peer answers. A single peer may be compromised.
     async fn shut_out(&self, is_silent: impl Fn(NodeId) -> bool) -> (NodeId, Refusal) {
         let mut warned = BTreeSet::new();
         loop {
@@ -227,7 +227,7 @@ impl Machines {
         }
     }
 
-    /// How a shelf is opened for the first time. `node` is this node in the cluster file that names the shelf.
+    /// Returns the settings for the first open of a shelf. `node` is this node in the cluster file that names the shelf.
     pub fn shelf_config(&self, node: &NodeConfig, dir: &ShelfDir) -> ShelfConfig {
         let siblings = node.shelves.iter().filter(|other| other.name != dir.name);
         ShelfConfig {

@@ -8,7 +8,7 @@ use cluster_config::{FormerNode, Inventory, NodeEntry, Reach, ShelfEntry};
 use directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
 use mail_model::NodeId;
 
-/// What the directory says. The founding gives the order, and the labels that no node has entered yet.
+/// Builds an inventory from the topology. `founded` supplies the order, and the labels that no node has registered yet.
 pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
     let mut shelves: HashMap<NodeId, Vec<&ShelfInfo>> = HashMap::new();
     for info in &topology.shelves {

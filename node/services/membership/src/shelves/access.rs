@@ -1,4 +1,4 @@
-//! Checks again and again that the system still lets the node use a shelf. The keeper sees to one that fails the check.
+//! Periodically checks that the node still has permission to use a shelf. The keeper handles a shelf that fails the check.
 
 use shelf::{Shelf, ShelfError};
 use tokio::time::sleep;
@@ -6,7 +6,7 @@ use tokio::time::sleep;
 use super::scrub::on_a_thread;
 use crate::limits::ACCESS_EVERY;
 
-/// Checks until the shelf is closed or fails, and returns the error that says so.
+/// Checks until the shelf is closed or fails, and returns that error.
 pub(super) async fn run(shelf: Shelf) -> Result<(), ShelfError> {
     loop {
         sleep(ACCESS_EVERY).await;

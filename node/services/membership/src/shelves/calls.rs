@@ -1,4 +1,4 @@
-//! How long the calls into a shelf's disk have been running, and what that means (DESIGN D11).
+//! Detects slow and hung disks from the age of the calls in flight (DESIGN D11).
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -7,24 +7,24 @@ use shelf::InFlight;
 
 use crate::limits::{SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, STALLED_AFTER, UNFIT_AFTER, WATCH_EVERY};
 
-/// What the oldest call says, from the time that it takes.
+/// The latency class of the oldest call in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Pace {
-    /// Nothing in particular.
+    /// Nothing to report.
     Well,
     /// Another call has become slow.
     Slow(InFlight),
-    /// The same, and so many others were lately that the shelf had better not lead, though none of them took long.
+    /// Another call has become slow. So many were slow recently that the shelf should not lead, though none took long.
     OftenSlow(InFlight),
-    /// So slow that the shelf had better not lead.
+    /// The call is so slow that the shelf should not lead.
     TooSlow(InFlight),
-    /// Nobody waits for it any more.
+    /// The call has timed out.
     Hangs(InFlight),
     /// The call that was too slow has returned.
     Recovered,
 }
 
-/// What is remembered between two looks.
+/// The state retained between two checks.
 #[derive(Debug)]
 pub(super) struct Calls {
     looked: Instant,
@@ -43,9 +43,9 @@ impl Calls {
         }
     }
 
-    /// One look, every [`WATCH_EVERY`].
+    /// Runs one check. Call it every [`WATCH_EVERY`].
     pub(super) fn look(&mut self, oldest: Option<InFlight>, now: Instant) -> Pace {
-        // A process that was stopped itself cannot tell for how long the disk has been silent.
+        // If this process was suspended, the age of a call says nothing about the disk.
         let was_stopped = now.saturating_duration_since(self.looked) > 4 * WATCH_EVERY;
         self.looked = now;
         if was_stopped {
@@ -57,7 +57,7 @@ impl Calls {
             Some(call) if age >= STALLED_AFTER => Pace::Hangs(call),
             Some(call) if age >= UNFIT_AFTER => Pace::TooSlow(call),
             _ if before >= UNFIT_AFTER => Pace::Recovered,
-            // One that is younger than the oldest was is another call.
+            // If the age has decreased, this is a different call.
             Some(call) if age >= SLOW_AFTER && (before < SLOW_AFTER || age < before) => match self.is_often_slow(now) {
                 true => Pace::OftenSlow(call),
                 false => Pace::Slow(call),
@@ -66,7 +66,7 @@ impl Calls {
         }
     }
 
-    /// Takes note of a slow call.
+    /// Records a slow call, and returns whether too many were slow recently.
     fn is_often_slow(&mut self, now: Instant) -> bool {
         self.slow.push_back(now);
         if self.slow.len() > SLOW_CALLS_MAX {

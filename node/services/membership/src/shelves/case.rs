@@ -1,4 +1,4 @@
-//! All that is known of a shelf since it was well: what [`shelf::judge`] goes by, and what an administrator is shown.
+//! The error history of a shelf since it was last healthy. [`shelf::judge`] decides from it, and administrators can view it.
 
 use std::time::SystemTime;
 
@@ -6,16 +6,16 @@ use shelf::{Incident, Judgement, Mismatch, Reread, Shelf, ShelfError, Trial, Ver
 
 use crate::limits::{EVIDENCE_SHOWN, MISREADS_SHOWN_FOR, TRIALS_MAX};
 
-/// See the module.
+/// The errors and recovery attempts of one shelf.
 #[derive(Clone, Default)]
 pub(super) struct Case {
-    /// What was misread before says nothing any more.
+    /// Misreads before this time are ignored.
     since: Option<SystemTime>,
     incidents: Vec<Incident>,
     trials: Vec<Trial>,
-    /// Checksum mismatches that ended an opening before the shelf was well. Its next read of that block may come much later.
+    /// Checksum mismatches that closed the shelf before it last became healthy. The next read of that block may come much later.
     earlier: Vec<ShelfError>,
-    /// Why the shelf began anew, until it fails again. People are shown it; no decision rests on it.
+    /// Why the shelf was reinitialized; cleared when it fails again. For display only.
     anew: Option<Anew>,
 }
 
@@ -26,7 +26,7 @@ struct Anew {
 }
 
 impl Case {
-    /// Of a shelf that was well until then.
+    /// Starts the history of a shelf that was healthy at time `well`.
     fn since(well: SystemTime) -> Self {
         let since = Some(well);
         Self {
@@ -35,7 +35,7 @@ impl Case {
         }
     }
 
-    /// The shelf is well from now on. Only its checksum mismatches are remembered.
+    /// Resets the history when the shelf becomes healthy. Retains only the checksum mismatches.
     pub(super) fn close(&mut self, well: SystemTime) {
         let Self {
             mut earlier, trials, ..
@@ -47,14 +47,14 @@ impl Case {
         self.earlier = earlier.split_off(earlier.len().saturating_sub(TRIALS_MAX));
     }
 
-    /// Of a healthy shelf: what it misread within a day.
+    /// Returns the history of a healthy shelf: its misreads of the last day.
     pub(super) fn lately(shelf: &Shelf) -> Self {
         let mut case = Self::since(SystemTime::now() - MISREADS_SHOWN_FOR);
         case.set_misread(shelf.incidents());
         case
     }
 
-    /// Of a shelf that has just begun anew. `verdict` is that over its disk; a new disk has none.
+    /// Starts the history of a reinitialized shelf. `verdict` is the verdict on its disk; a new disk has none.
     pub(super) fn anew(verdict: Option<Verdict>, because: String) -> Self {
         Self {
             anew: Some(Anew { verdict, because }),
@@ -62,11 +62,11 @@ impl Case {
         }
     }
 
-    /// Takes note of something that happened to the shelf, or was tried with it, and judges anew.
+    /// Records a failure or a recovery attempt, and returns the updated judgement.
     pub(super) fn note(&mut self, trial: Trial) -> Judgement {
         if let Trial::Failed(error) = &trial {
             let mismatch = Mismatch::of(error);
-            // All of them count: different ones point at the link.
+            // Restore all earlier mismatches: differing ones indicate a link fault.
             if self.earlier.iter().any(|earlier| Mismatch::of(earlier) == mismatch) {
                 self.trials.splice(..0, self.earlier.drain(..).map(Trial::Failed));
             }
@@ -79,13 +79,13 @@ impl Case {
         judge(&self.incidents, &self.trials)
     }
 
-    /// Takes note of what the last opening misread.
+    /// Records the misreads of the most recent open.
     pub(super) fn set_misread(&mut self, mut incidents: Vec<Incident>) {
         incidents.retain(|incident| self.since.is_none_or(|since| incident.at > since));
         self.incidents = incidents;
     }
 
-    /// Whether there was any trouble.
+    /// Whether any failure or recovery attempt is recorded.
     pub(super) fn is_known(&self) -> bool {
         !self.trials.is_empty()
     }
@@ -101,7 +101,7 @@ impl Case {
         }
     }
 
-    /// The verdict and what was seen lately, a line each, the oldest first; nothing when there was no trouble.
+    /// Returns the verdict and the recent observations, one per line, oldest first. Empty if there was no problem.
     pub(super) fn evidence(&self) -> Vec<String> {
         let verdict = self.verdict().map(|verdict| format!("verdict: {verdict}"));
         let anew = self.anew.iter().map(|anew| format!("began anew: {}", anew.because));

@@ -11,7 +11,7 @@ use super::scrub::{Scrubs, mend, on_a_thread};
 use super::space::Marks;
 use crate::limits::{GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_AFTER};
 
-/// Collects until the shelf is closed or fails, and returns the error that says so.
+/// Collects garbage until the shelf is closed or fails, and returns that error.
 pub(super) async fn run(
     shelf: Shelf,
     replicator: NodeReplicator,
@@ -26,7 +26,7 @@ pub(super) async fn run(
             Ok(Collected::More) => {}
             Ok(Collected::Damaged(piece)) => {
                 if !mend(&shelf, &replicator, piece).await {
-                    // A scrub tries again, and tells the administrator what has no good copy.
+                    // A scrub retries the repair, and reports pieces that have no good copy.
                     scrubs.ask(&shelf).await?;
                 }
             }

@@ -1,14 +1,14 @@
-//! How a shelf is, and what is done about it: the table of `docs/developer/shelves.md`. Pure: what happened and `now` in, what is
-//! to be done next out.
+//! The health state machine of a shelf; `docs/developer/shelves.md` has the table. It does no I/O: it takes an event and `now`,
+//! and returns the next action.
 //!
 //! Invariants
-//! - Nothing is opened before everything has let go of the opening before: [`Action::Look`] follows only on
-//!   [`Event::Released`], or where nothing was open.
-//! - A shelf that was in trouble leads nothing until it has been well for a while, longer each time, or until an administrator
-//!   ends its probation.
-//! - No state is left by another way than [`State::may_become`] says.
-//! - A damaged shelf begins anew only after the cluster's directory has given its replicas up, and once a day at most;
-//!   more often only when an administrator asks.
+//! - A shelf is reopened only after all handles to the previous open are released: [`Action::Look`] follows only
+//!   [`Event::Released`], or a state in which nothing was open.
+//! - After a fault, a shelf leads no group until its probation expires or an administrator ends it. The probation grows with each
+//!   relapse.
+//! - Only the transitions in [`State::may_become`] occur.
+//! - A damaged shelf is reinitialized only after the cluster's directory has retired its replicas. That happens at most once a
+//!   day, unless an administrator requests it.
 //!
 //! Must not know: disks, databases, other nodes.
 
@@ -19,7 +19,7 @@ use crate::limits::{
     LOOK_AGAIN_MAX, LOOK_AGAIN_MIN, MISREADS_FOR, MISREADS_MAX, PROBATION_TIMES_MAX, RELAPSE_WITHIN, RENEWED_WITHIN,
 };
 
-/// How a shelf is.
+/// The health state of a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum State {
     /// It is being opened for the first time.
@@ -28,15 +28,15 @@ pub enum State {
     Healthy,
     /// In use; it misread, was slow, or has just come back.
     Suspect,
-    /// It ended its work, and is being looked at.
+    /// It has failed and is being examined.
     Failed,
-    /// Calls into it have not returned.
+    /// I/O calls to it have not returned.
     Stalled,
-    /// It cannot be reached, or does not say the same twice.
+    /// It is unreachable, or repeated reads return different data.
     LinkDown,
-    /// It has no room to work.
+    /// It has too little free space to operate.
     Full,
-    /// Its bytes are wrong.
+    /// Its data is corrupt.
     Damaged,
 }
 
@@ -46,7 +46,7 @@ impl State {
         matches!(self, Self::Healthy | Self::Suspect)
     }
 
-    /// The table: which state may follow on which.
+    /// Whether the transition to `next` is allowed.
     fn may_become(self, next: Self) -> bool {
         use State as S;
         match self {
@@ -61,44 +61,44 @@ impl State {
     }
 }
 
-/// Why a shelf that was looked at is not in use.
+/// Why an examined shelf is not in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Finding {
-    /// It cannot be reached, read or written, or two readings differ.
+    /// It cannot be reached, read or written, or two reads differ.
     Unreachable,
-    /// There is no room on its file system.
+    /// Its file system has no free space.
     NoRoom,
-    /// It is wrong every time.
+    /// Every read returns corrupt data.
     Damage,
 }
 
-/// What happened to a shelf.
+/// An input to the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Event {
-    /// It was looked at and opened, and its replicas run.
+    /// The shelf was examined and opened, and its replicas run.
     Opened,
-    /// The same, but it has lost something that it had acknowledged, or may have: its replicas do not run.
+    /// The shelf was opened, but may have lost acknowledged writes. Its replicas do not run.
     OpenedInDoubt,
-    /// It was looked at, and is not in use.
+    /// The shelf was examined, and is not in use.
     NotOpened(Finding),
-    /// It is being opened, and that has taken too long. The outcome still counts when it comes.
+    /// Opening has timed out. A late result is still accepted.
     OpenTimedOut,
-    /// It read wrong bytes, and the right ones when it read again.
+    /// A read returned corrupt data, and the retry succeeded.
     Misread,
-    /// It works so slowly, or so badly, that nobody should wait for it.
+    /// The shelf is too slow or too unreliable to lead.
     Unfit,
-    /// It ended its work; `hangs` when that was because a call has not returned.
+    /// The shelf has failed.
     Ended {
-        /// See above.
+        /// Whether the cause is an I/O call that has not returned.
         hangs: bool,
     },
-    /// Everything has let go of what was open, and every call has returned.
+    /// All handles to the shelf are released, and all calls have returned.
     Released,
-    /// The directory has given up all replicas of the shelf.
+    /// The directory has retired all replicas of the shelf.
     GivenUp,
-    /// It has not, or cannot be asked now.
+    /// The directory has refused to retire the replicas, or is unavailable.
     Kept,
-    /// An administrator wants it looked at now.
+    /// An administrator requests an immediate examination.
     Asked,
     /// An administrator ends its probation.
     Trusted,
@@ -106,45 +106,45 @@ pub(super) enum Event {
     Tick,
 }
 
-/// What is to be done next. One thing at a time: its end is an event.
+/// The next action. Only one runs at a time, and its completion is an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Action {
-    /// Let go of the opening that failed, and wait until everybody has: [`Event::Released`].
+    /// Close the failed shelf and wait until all handles are released. Ends with [`Event::Released`].
     Release,
-    /// Look at the shelf, and open it if it is sound, or if it [`Health::may_begin_anew`]: [`Event::Opened`] or
+    /// Examine the shelf, and open it if it is sound or if [`Health::may_begin_anew`]. Ends with [`Event::Opened`] or
     /// [`Event::NotOpened`].
     Look,
-    /// Have its replicas given up: [`Event::GivenUp`] or [`Event::Kept`].
+    /// Ask the directory to retire its replicas. Ends with [`Event::GivenUp`] or [`Event::Kept`].
     GiveUp,
 }
 
-/// See the module.
+/// The health state machine of one shelf.
 #[derive(Debug)]
 pub(super) struct Health {
     state: State,
-    /// What is being done.
+    /// The action in progress.
     doing: Option<Action>,
-    /// The last times of misreads.
+    /// The times of the most recent misreads.
     misreads: VecDeque<Instant>,
-    /// The last incident, or the return, of a suspect shelf.
+    /// The start of the probation: the last incident, or the reopening of the shelf.
     well_since: Instant,
-    /// How long it has to be well from then on.
+    /// The length of the current probation.
     probation: Duration,
-    /// The shortest of those.
+    /// The length of a first probation.
     probation_min: Duration,
     /// When it last became suspect.
     suspected: Option<Instant>,
-    /// When a shelf that is not in use is looked at again, and after how long the next time. A link that flaps is tried
-    /// less and less often, until it has been well for a while.
+    /// When to retry a shelf that is not in use, and the next backoff delay. The delay for a flapping link grows until the shelf
+    /// completes a probation.
     again: (Instant, Duration),
-    /// Its replicas are given up, and it has not begun anew yet.
+    /// Its replicas are retired, and it is not reinitialized yet.
     is_given_up: bool,
-    /// When it last began anew.
+    /// When it was last reinitialized.
     renewed: Option<Instant>,
 }
 
 impl Health {
-    /// A shelf that nobody has opened yet, and the first thing to do.
+    /// Returns the state of an unopened shelf, and the first action.
     pub(super) fn new(probation: Duration, now: Instant) -> (Self, Action) {
         let health = Self {
             state: State::Starting,
@@ -161,7 +161,7 @@ impl Health {
         (health, Action::Look)
     }
 
-    /// Whether nothing that is on the shelf is needed any more, so that it may begin anew if it is damaged.
+    /// Whether the shelf may be reinitialized if it is damaged, because none of its data is needed any more.
     pub(crate) fn may_begin_anew(&self) -> bool {
         self.is_given_up
     }
@@ -175,12 +175,12 @@ impl Health {
         self.doing == Some(Action::Look)
     }
 
-    /// When a suspect shelf is trusted again, if nothing happens until then.
+    /// When the probation of a suspect shelf ends, if there is no further incident.
     pub(crate) fn trusted_at(&self) -> Option<Instant> {
         (self.state == State::Suspect).then(|| self.well_since + self.probation)
     }
 
-    /// Takes note of what happened, and says what is to be done about it.
+    /// Applies an event, and returns the action to start, if any.
     pub(super) fn step(&mut self, event: Event, now: Instant) -> Option<Action> {
         match event {
             Event::Opened | Event::OpenedInDoubt => {
@@ -230,13 +230,13 @@ impl Health {
                 return self.begin(Action::Look);
             }
             Event::Trusted if self.state == State::Suspect => {
-                // The next trouble counts as the first.
+                // The next fault counts as a first one.
                 self.suspected = None;
                 self.misreads.clear();
                 self.end_probation();
             }
             Event::Tick => return self.tick(now),
-            // What is said of an opening that has ended already.
+            // Ignore stale events about a shelf that is already closed.
             Event::Misread | Event::Unfit | Event::Ended { .. } | Event::Released | Event::Asked => {}
             Event::GivenUp | Event::Kept | Event::OpenTimedOut | Event::Trusted => {}
         }
@@ -258,7 +258,8 @@ impl Health {
         self.enter(State::Healthy);
     }
 
-    /// What a damaged shelf needs before it may begin anew, unless it did so lately: then somebody has to look.
+    /// Starts the next step toward reinitializing a damaged shelf. One that was reinitialized recently is left to an
+    /// administrator.
     fn give_up(&mut self, now: Instant) -> Option<Action> {
         let was_renewed = self
             .renewed
@@ -282,7 +283,7 @@ impl Health {
         }
     }
 
-    /// Something that a shelf that leads must not do.
+    /// Starts or restarts the probation after a fault.
     fn incident(&mut self, now: Instant) {
         match self.state {
             State::Suspect => self.well_since = now,
@@ -290,7 +291,7 @@ impl Health {
         }
     }
 
-    /// The time that it has to be well doubles with each relapse.
+    /// Makes the shelf suspect. The probation doubles with each relapse.
     fn suspect(&mut self, now: Instant) {
         let relapsed = self
             .suspected
@@ -319,8 +320,8 @@ impl Health {
             return;
         }
         if !self.state.may_become(next) {
-            // Whoever called it has a mistake; the table counts.
-            tracing::error!(from = ?self.state, to = ?next, "a shelf must not change its state like that");
+            // This is a bug in the caller. Leave the state unchanged.
+            tracing::error!(from = ?self.state, to = ?next, "invalid shelf state transition");
             if cfg!(test) {
                 panic!("{:?} to {next:?}", self.state);
             }
@@ -477,9 +478,9 @@ mod tests {
 
     #[derive(Clone, Copy, Debug)]
     enum Happens {
-        /// Something that the shelf does by itself.
+        /// An event that originates in the shelf.
         Event(Event),
-        /// What is being done comes to its end; a look finds this.
+        /// The action in progress completes; an examination has this finding.
         Done(Option<Finding>),
     }
 
@@ -503,7 +504,7 @@ mod tests {
         prop_oneof![events.prop_map(Happens::Event), finding.prop_map(Happens::Done)]
     }
 
-    /// A shelf as its keeper has it: what is open, and what is being done.
+    /// A model of the keeper: what is open, and the action in progress.
     struct Kept {
         health: Health,
         doing: Option<Action>,
@@ -555,7 +556,7 @@ mod tests {
                 kept.now += Duration::from_millis(ms);
                 kept.happens(what);
             }
-            // From now on nothing goes wrong, and an administrator looks at what is damaged.
+            // No more faults occur, and an administrator reopens a damaged shelf.
             kept.happens(Happens::Event(Event::Asked));
             for _ in 0..100 {
                 kept.now += MINUTE;

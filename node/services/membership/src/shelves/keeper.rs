@@ -1,9 +1,9 @@
-//! The owner of one shelf: it alone opens and closes it, watches it, and has [`Health`] decide what to do.
+//! The task that owns one shelf. Only it opens and closes the shelf. It monitors the shelf, and [`Health`] decides what to do.
 //!
 //! Invariants
-//! - It waits for no disk. What may hang is done by tasks and threads of its own, one at a time; everybody else asks its
-//!   picture.
-//! - Whatever changes in the picture is told: to the groups at once, to the journal with the reasons.
+//! - The keeper never blocks on a disk. Operations that may hang run in separate tasks and threads, one at a time. Other code
+//!   reads the published status.
+//! - Every status change is reported: to the groups at once, and to the journal with its reasons.
 
 use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -33,60 +33,60 @@ use crate::limits::{
     SPACE_UNANSWERED_MAX, WATCH_EVERY,
 };
 
-/// Between what is wrong with a shelf and why it does not begin anew.
+/// Separates the damage from the reason why the shelf is not reinitialized.
 const KEPT: &str = "; it does not begin anew yet: ";
 
-/// How a shelf is, for whoever asks.
+/// The published status of a shelf.
 #[derive(Clone)]
 pub struct Picture {
     pub state: State,
-    /// Since when, in milliseconds since 1970.
+    /// When it entered this state, in milliseconds since 1970.
     pub since_ms: u64,
-    /// Why it is so, in words; empty for a shelf that was never in trouble.
+    /// The human-readable reason for the state. Empty if the shelf never had a problem.
     pub reason: String,
-    /// What was seen that says so, a line each.
+    /// The observations that support the reason, one per line.
     pub evidence: Vec<String>,
-    /// What that evidence comes to.
+    /// The verdict drawn from the evidence.
     pub(super) verdict: Option<Verdict>,
-    /// What it had lost when it was opened last: the replicas that it had then are doubtful.
+    /// The data loss found at the last open. The replicas that the shelf had then are doubtful.
     pub doubt: Option<String>,
-    /// When a suspect shelf is trusted again, if it stays well.
+    /// When the probation of a suspect shelf ends, if there is no further incident.
     pub(crate) trusted_at: Option<Instant>,
     pub space: Option<Space>,
     pub room: Room,
-    /// Its last opening, which may have failed.
+    /// The handle from the last open. That shelf may have failed since.
     pub(super) opened: Option<Shelf>,
 }
 
-/// What a keeper is asked.
+/// A command to a keeper.
 pub(super) enum Order {
-    /// To look at the shelf now, if it is not in use. Answered when that has begun.
+    /// Examine the shelf now, if it is not in use. Acknowledged when the examination starts.
     Look(oneshot::Sender<()>),
-    /// To end its probation, if it is suspect. Answered when that is done.
+    /// End the probation, if the shelf is suspect. Acknowledged on completion.
     Trust(oneshot::Sender<()>),
-    /// To close the shelf and to end. Answered when that is done, or has taken its time.
+    /// Close the shelf and exit. Acknowledged on completion or timeout.
     End(oneshot::Sender<()>),
 }
 
-/// What was being done has come to its end.
+/// The result of a completed action.
 enum Done {
     Released,
     Looked(Result<InUse, Trouble>),
     GivenUp(Result<(), String>),
 }
 
-/// What a keeper waits for.
+/// An input that wakes the keeper.
 enum News {
     Done(Done),
     Space(Option<Space>),
     Misread(Vec<Incident>),
     Order(Order),
-    /// Nobody is left who could order anything.
+    /// All senders of commands are dropped.
     Abandoned,
     Turn,
 }
 
-/// See the module.
+/// Opens, monitors and closes one shelf.
 pub(super) struct Keeper {
     pub(super) id: ShelfId,
     /// As `node/shelf`.
@@ -120,21 +120,21 @@ impl Picture {
     }
 }
 
-/// What is remembered between two turns.
+/// The state of the keeper's loop.
 struct Watching {
     doing: Option<JoinHandle<Done>>,
-    /// When that began.
+    /// When the current action began.
     began: Instant,
     calls: Calls,
-    /// The last misread of this opening that is known here.
+    /// The number of the last misread seen since the shelf was opened.
     misread: u64,
     space: mpsc::Receiver<Option<Space>>,
-    /// How often its file system could not be asked for its room, in a row.
+    /// The number of consecutive failed free space checks.
     unanswered: u32,
 }
 
 impl Keeper {
-    /// Keeps the shelf until it is told to end. `first` is what its health wants done first.
+    /// Manages the shelf until it receives the command to exit. `first` is the initial action.
     pub(super) async fn run(mut self, first: Action) {
         let mut watching = Watching {
             doing: Some(self.begin(first)),
@@ -163,8 +163,8 @@ impl Keeper {
                 News::Space(space) => {
                     watching.unanswered = space.map_or(watching.unanswered + 1, |_| 0);
                     if let Some(shelf) = self.in_use().filter(|_| watching.unanswered >= SPACE_UNANSWERED_MAX) {
-                        // Nobody else may ask anything of it.
-                        shelf.fail(ErrorClass::Link, "its file system cannot be asked for its room");
+                        // Fail the shelf, so that it gets no more requests.
+                        shelf.fail(ErrorClass::Link, "the free space query on its file system failed");
                     }
                     self.look_at_space(space);
                     continue;
@@ -183,13 +183,14 @@ impl Keeper {
                 }
                 News::Order(Order::End(done)) => {
                     self.end(watching.doing).await;
-                    // Who ordered it may have stopped waiting.
+                    // The caller may have stopped waiting.
                     let _ = done.send(());
                     return;
                 }
                 News::Order(Order::Look(begun)) => {
                     let _ = begun.send(());
-                    // Somebody has seen to it. What was wrong before would keep a shelf closed for ever that may not begin anew.
+                    // An administrator has attended to the shelf. Old errors would keep it closed permanently if it may not be
+                    // reinitialized.
                     if self.in_use().is_none() && !self.health.may_begin_anew() {
                         *self.case() = Case::default();
                     }
@@ -210,7 +211,7 @@ impl Keeper {
         }
     }
 
-    /// Has its health decide, and tells what has changed.
+    /// Passes an event to the state machine, and publishes any change.
     fn step(&mut self, event: Event, reason: String) -> Option<Action> {
         let action = self.health.step(event, Instant::now());
         let before = self.picture.borrow().clone();
@@ -242,7 +243,7 @@ impl Keeper {
         } else if state != State::Healthy
             && (trusted_at != before.trusted_at || (!reason.is_empty() && reason != before.reason))
         {
-            // Of one that is healthy nothing is kept: single misreads happen to good disks, and who asks is shown the last.
+            // A healthy shelf publishes no evidence: good disks misread occasionally, and recent misreads are shown on request.
             let evidence = self.case().evidence();
             let verdict = self.case().verdict();
             self.picture.send_modify(|picture| {
@@ -258,7 +259,7 @@ impl Keeper {
     /// Ends a probation.
     fn trust(&mut self) {
         if let Some(shelf) = self.in_use().filter(|_| self.health.state() == State::Suspect) {
-            // Or the pieces that were repaired today would start the next probation at once.
+            // Otherwise today's repaired pieces would start the next probation at once.
             shelf.reset_mended();
             self.step(Event::Trusted, String::new());
         }
@@ -268,7 +269,7 @@ impl Keeper {
         self.case.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What is open, while it is in use.
+    /// Returns the open shelf, if it is in use.
     fn in_use(&self) -> Option<Shelf> {
         let picture = self.picture.borrow();
         picture.opened.clone().filter(|_| picture.state.is_in_use())
@@ -278,7 +279,7 @@ impl Keeper {
         match action {
             Action::Release => {
                 let opened = self.picture.borrow().opened.clone();
-                // However long that takes: until then nothing else may open this shelf.
+                // Wait without a timeout: the shelf must not be reopened before it is closed.
                 let release = move || while opened.as_ref().is_some_and(|shelf| !shelf.close(SHELF_END_WITHIN)) {};
                 tokio::spawn(async move {
                     // Should it panic, the database itself still refuses to be opened twice.
@@ -301,7 +302,7 @@ impl Keeper {
             Done::Released => (Event::Released, self.picture.borrow().reason.clone()),
             Done::Looked(Ok(InUse { shelf, doubt })) => {
                 if self.health.state() == State::Stalled {
-                    // The timeout may have come after the opening said so.
+                    // The timeout may have marked the shelf as away after the open marked it as back.
                     self.looker.replicator.shelf_is_back(self.id);
                 }
                 self.begin_upkeep(shelf.clone());
@@ -336,7 +337,7 @@ impl Keeper {
         }
     }
 
-    /// Starts the background work on a shelf in use. It ends with the opening.
+    /// Starts the background tasks of a shelf in use. They end when the shelf is closed.
     fn begin_upkeep(&self, shelf: Shelf) {
         tokio::spawn(access::run(shelf.clone()));
         let replicator = self.looker.replicator.clone();
@@ -364,19 +365,19 @@ impl Keeper {
         ));
     }
 
-    /// Whether an opening that `began` then is past its time limit, and that is not reported yet.
+    /// Whether an open that started at `began` has timed out, and that is not reported yet.
     fn is_overdue(&self, began: Instant) -> bool {
         self.health.is_opening() && self.health.state() != State::Stalled && began.elapsed() >= SHELF_OPEN_TIMEOUT
     }
 
-    /// Reports an opening that hangs. Its thread cannot be stopped, and the other shelves go on.
+    /// Reports an open that hangs. Its thread cannot be stopped; the other shelves are not affected.
     fn time_out(&self) -> (Event, String) {
         let reason = format!("opening it has not finished after {} s", SHELF_OPEN_TIMEOUT.as_secs());
         self.looker.replicator.shelf_is_away(self.id);
         (Event::OpenTimedOut, reason)
     }
 
-    /// One look at what is in use.
+    /// Runs one periodic check of a shelf in use.
     fn look_around(&self, calls: &mut Calls) -> (Event, String) {
         let Some(shelf) = self.in_use() else {
             return (Event::Tick, String::new());
@@ -388,7 +389,7 @@ impl Keeper {
                 shelf.fail(ErrorClass::Stalled, &detail);
             }
             Pace::TooSlow(call) => {
-                // Whoever is better now, a shelf on probation too, leads in its place.
+                // Move leadership to any better shelf, even one on probation.
                 self.looker.replicator.shelf_is_away(self.id);
                 let reason = format!("{} took over {} s", call.operation, call.age.as_secs());
                 return (Event::Unfit, reason);
@@ -417,14 +418,14 @@ impl Keeper {
                 (Event::Ended { hangs }, judged.because)
             }
             None if mended > MENDED_PER_DAY_MAX => {
-                let reason = format!("its disk rots: {mended} pieces were replaced by good copies within a day");
+                let reason = format!("its disk is degrading: {mended} pieces were replaced by good copies within a day");
                 (Event::Unfit, reason)
             }
             None => (Event::Tick, String::new()),
         }
     }
 
-    /// Takes note of how much room there is, and ends the use of a shelf that has none.
+    /// Records the free space, and fails a shelf that has run out of it.
     fn look_at_space(&self, space: Option<Space>) {
         let before = self.picture.borrow().clone();
         let room = space.map_or(Room::Enough, |space| self.looker.marks.room(space, before.room));
@@ -443,7 +444,7 @@ impl Keeper {
             .send_modify(|picture| (picture.space, picture.room) = (space, room));
     }
 
-    /// Closes what is open. A disk that hangs is left behind.
+    /// Closes the shelf. Stops waiting if the disk hangs.
     async fn end(&self, doing: Option<JoinHandle<Done>>) {
         let closing = async {
             let being_opened = match doing {
@@ -460,18 +461,18 @@ impl Keeper {
                 .unwrap_or(false)
         };
         if !timeout(SHELF_END_WITHIN, closing).await.unwrap_or(false) {
-            tracing::warn!(shelf = %self.name, "shelf did not close in order; nothing is lost by that");
+            tracing::warn!(shelf = %self.name, "shelf did not close cleanly; no data is lost");
         }
     }
 }
 
-/// Has the replicas of a shelf retired. A panic counts as a refusal, so the keeper tries again.
+/// Retires the replicas of a shelf. A panic counts as a refusal, so the keeper retries.
 fn give_up(retire: &Retire, shelf: ShelfId) -> JoinHandle<Done> {
     let retiring = tokio::spawn(retire(shelf));
     tokio::spawn(async move { Done::GivenUp(retiring.await.unwrap_or_else(|error| Err(error.to_string()))) })
 }
 
-/// The end of what is being done, if anything is. Cancel safe.
+/// Waits for the action in progress; stays pending if there is none. Cancel safe.
 async fn end_of(doing: &mut Option<JoinHandle<Done>>) -> Done {
     let done = match doing {
         Some(doing) => doing.await.ok(),
@@ -481,12 +482,12 @@ async fn end_of(doing: &mut Option<JoinHandle<Done>>) -> Done {
     *doing = None;
     match done {
         Some(done) => done,
-        // It was cancelled, as everything is when the process ends.
+        // The task was cancelled because the process is exiting.
         None => pending().await,
     }
 }
 
-/// What a shelf in use misreads after the incident `seen`. Cancel safe.
+/// Waits for misreads of a shelf in use after incident number `seen`. Cancel safe.
 async fn misreads(shelf: Option<Shelf>, seen: u64) -> Vec<Incident> {
     match shelf {
         Some(shelf) => shelf.incidents_after(seen).await,
@@ -494,7 +495,7 @@ async fn misreads(shelf: Option<Shelf>, seen: u64) -> Vec<Incident> {
     }
 }
 
-/// Asks the file system for its room, again and again, on a thread that may hang with it and ends with the receiver.
+/// Polls the free space on a separate thread, because the file system may hang. The thread exits when the receiver is dropped.
 fn watch_space(config: &ShelfConfig) -> mpsc::Receiver<Option<Space>> {
     let (sender, receiver) = mpsc::channel(1);
     let (dir, name) = (config.dir.clone(), format!("{}-space", config.name));
@@ -504,7 +505,7 @@ fn watch_space(config: &ShelfConfig) -> mpsc::Receiver<Option<Space>> {
         }
     };
     if let Err(error) = std::thread::Builder::new().name(name).spawn(look) {
-        tracing::error!(%error, "no thread to look at the room of a shelf");
+        tracing::error!(%error, "failed to spawn the thread that checks the free space of a shelf");
     }
     receiver
 }

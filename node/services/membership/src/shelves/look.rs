@@ -1,11 +1,10 @@
-//! Looking at a shelf that is not in use, and taking it into use if it is sound.
+//! Examines a shelf that is not in use, and opens it if it is sound.
 //!
 //! Invariants
-//! - A directory without the right identity is left as it is: an empty mount point stays empty (incident i07), unless an
-//!   administrator has said that a new shelf is wanted there. So is a shelf that only a newer program can
-//!   read.
-//! - Replicas run before the others are told that the shelf is in order.
-//! - A shelf that has lost something that it acknowledged is used, but none of the replicas that it had runs.
+//! - A directory without the right identity is not modified: an empty mount point stays empty (incident i07), unless an
+//!   administrator has requested a new shelf there. A shelf that only a newer program can read is not modified either.
+//! - Replicas start before the shelf is announced as available.
+//! - A shelf that has lost acknowledged writes is used, but none of its existing replicas runs.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -26,14 +25,14 @@ use super::space::{Marks, Space};
 use super::{Copies, mount};
 use crate::limits::SHELF_END_WITHIN;
 
-/// What is wrong with a shelf that is to be made.
+/// The reason shown for a shelf that awaits replacement.
 const REPLACED: &str = "what was on it is lost, and a new disk takes its place, as an administrator says";
 
-/// Why a shelf that was looked at is not in use.
+/// Why an examined shelf is not in use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Trouble {
     pub(super) finding: Finding,
-    /// For people.
+    /// The human-readable reason.
     pub(super) reason: String,
 }
 
@@ -45,7 +44,7 @@ impl Trouble {
 }
 
 impl From<JoinError> for Trouble {
-    /// A panic is a mistake of ours, and no reason to give a shelf up.
+    /// A panic is our own bug, and no reason to retire the replicas of a shelf.
     fn from(error: JoinError) -> Self {
         Self::new(Finding::Unreachable, error)
     }
@@ -71,11 +70,11 @@ impl From<Judgement> for Trouble {
 /// A shelf in use.
 pub(super) struct InUse {
     pub(super) shelf: Shelf,
-    /// What it has lost, or may have: its replicas are doubtful for that.
+    /// The possible data loss that makes its replicas doubtful.
     pub(super) doubt: Option<String>,
 }
 
-/// Everything that a look takes.
+/// The dependencies needed to examine and open a shelf.
 #[derive(Clone)]
 pub(super) struct Looker {
     pub(super) node: NodeId,
@@ -87,15 +86,15 @@ pub(super) struct Looker {
 }
 
 impl Looker {
-    /// Opens the shelf and runs its replicas; `anew` lets a damaged one begin anew. Takes as long as the disk does. What was
-    /// found is added to `case`.
+    /// Opens the shelf and starts its replicas. `anew` allows reinitializing a damaged shelf. Has no timeout. Adds the findings
+    /// to `case`.
     pub(super) async fn look(self, config: ShelfConfig, case: Arc<Mutex<Case>>, anew: bool) -> Result<InUse, Trouble> {
         let looker = self.clone();
         let InUse { shelf, doubt } = spawn_blocking(move || looker.open(&config, &case, anew)).await??;
         let doubt = match self.start_replicas(&shelf).await {
             Ok(lost) => doubt.or(lost),
             Err(trouble) => {
-                // Whoever still holds it lets go, since it has failed or its replicas have never run.
+                // All other handles will be released, because the shelf has failed or its replicas never started.
                 let _ = spawn_blocking(move || while !shelf.close(SHELF_END_WITHIN) {}).await;
                 return Err(trouble);
             }
@@ -134,20 +133,20 @@ impl Looker {
         let in_use = match open_sound(config, &self.pool, case)? {
             Ok(in_use) => in_use,
             Err(judged) if anew && judged.next == Next::GiveUp => {
-                // Where the old one is now is in the trace.
+                // The log records where the old database was moved.
                 shelf::renew(config, &self.pool)?;
-                // What was wrong with it says nothing of what is there now.
+                // The old errors do not apply to the new database.
                 *known() = Case::anew(Some(judged.verdict), judged.because);
                 open_sound(config, &self.pool, case)?.map_err(Trouble::from)?
             }
             Err(judged) => return Err(judged.into()),
         };
         if let Err(error) = mount::remember(config) {
-            tracing::warn!(shelf = %config.name, %error, "the mount point of a shelf cannot be noted");
+            tracing::warn!(shelf = %config.name, %error, "failed to record the mount point of a shelf");
         }
         for (name, bytes) in self.copies.iter() {
             if let Err(error) = keep_copy(config, name, bytes) {
-                tracing::warn!(%error, "a shelf lacks a copy of what its node is made from");
+                tracing::warn!(%error, "failed to copy a state file of the node to a shelf");
             }
         }
         Ok(in_use)
@@ -192,12 +191,12 @@ impl Looker {
                 Err(StartError::GivenUp { .. }) => {
                     tracing::info!(shelf = %name, %group, %replica, "replica is retired")
                 }
-                // Those that have forgotten something are doubtful now, and get successors (`placement`).
+                // Replicas that have lost writes are doubtful now, and get successors (`placement`).
                 Err(error) => tracing::error!(shelf = %name, %group, %replica, %error, "replica cannot run"),
             }
         }
         if let Err(error) = self.replicator.found().await {
-            tracing::error!(error, "a group could not be founded");
+            tracing::error!(error, "failed to bootstrap a group");
         }
         Ok(lost)
     }
@@ -218,13 +217,13 @@ fn ensure_no_other(config: &ShelfConfig, id: ShelfId) -> Result<(), ShelfError> 
     }
 }
 
-/// Opens a shelf that can be read. Where it has lost something, its replicas are doubtful from now on.
+/// Opens a readable shelf. If it has lost data, marks its replicas as doubtful.
 fn open_sound(
     config: &ShelfConfig,
     pool: &SharedPool,
     case: &Mutex<Case>,
 ) -> Result<Result<InUse, Judgement>, ShelfError> {
-    // Never held over a call into the disk: who shows the case does not wait for that.
+    // Never hold this lock during disk I/O: status requests must not wait for the disk.
     let case = || case.lock().unwrap_or_else(PoisonError::into_inner);
     if case().is_known() && is_ours(config) {
         let found = examine(config);
@@ -240,7 +239,7 @@ fn open_sound(
             let shelf = doubtful.doubt_replicas()?;
             let replicas = shelf.replicas()?;
             let mut states = replicas.iter().map(|replica| replica.state);
-            // A new one in the place of a lost one has nothing to doubt.
+            // A new shelf that replaces a lost one has no doubtful replicas.
             let doubt = states
                 .any(|state| state == ReplicaState::Doubtful)
                 .then_some(judged.because);
@@ -253,8 +252,8 @@ fn open_sound(
     Ok(shelf.map(|shelf| InUse { shelf, doubt: None }).ok_or(judged))
 }
 
-/// Whether there may be a shelf of ours to examine. That writes a file, and a bare mount point, where a disk failed to mount,
-/// stays empty, as a shelf of a newer program stays as it is; who opens it is told what is wrong.
+/// Whether the directory may hold a shelf of this node. An examination writes a file, so it must skip a bare mount point and a
+/// shelf of a newer program. Opening reports those faults.
 fn is_ours(config: &ShelfConfig) -> bool {
     let label = ShelfLabel::new(&config.name, config.epoch);
     let found = read_identity(&label, &config.dir).and_then(|found| Ok((found, read_level(&label, &config.dir)?)));
@@ -264,12 +263,12 @@ fn is_ours(config: &ShelfConfig) -> bool {
     }
 }
 
-/// Said of a shelf that has to stop, or cannot begin.
+/// Returns the reason text for a shelf that has too little free space to run.
 pub(super) fn no_room(space: Space) -> String {
     format!("its file system has {} MiB left", space.free >> 20)
 }
 
-/// What the commands of a group mean.
+/// Returns the state machine that applies the commands of a group.
 pub fn machine_of(group: GroupId) -> Arc<dyn StateMachine> {
     match group {
         GroupId::SYSTEM => Arc::new(DirectoryMachine),

@@ -1,13 +1,13 @@
-//! Tells of damaged pieces that were replaced outside of a scrub: for a reader, for another replica, or by garbage collection.
+//! Reports damaged pieces that were repaired outside of a scrub: for a reader, for another replica, or by garbage collection.
 //!
-//! Invariant: the first piece is told at once. Later ones are summed up, so that a rotting disk cannot flood the journal.
+//! Invariant: the first piece is reported at once. Later ones are aggregated, so that a failing disk cannot flood the journal.
 
 use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::limits::MENDS_TOLD_EVERY;
 
-/// Follows [`shelf::Shelf::mended_in_use`] until the opening is gone, and tells how many pieces are new.
+/// Watches [`shelf::Shelf::mended_in_use`] until the shelf is dropped, and reports the number of newly repaired pieces.
 pub(super) async fn run(mut mended: watch::Receiver<u64>, tell: impl Fn(u64) + Send) {
     let mut told = 0;
     while let Ok(all) = mended.wait_for(|all| *all > told).await.map(|all| *all) {

@@ -1,9 +1,9 @@
-//! The shelves of this node. Each has a [`keeper`] that opens and closes it, and decides by the table of
-//! `docs/developer/shelves.md` ([`health`]); everybody else has the handles that are here.
+//! The shelves of this node. Each has a [`keeper`] that opens and closes it, following the table in `docs/developer/shelves.md`
+//! ([`health`]). Other code uses the handles defined here.
 //!
 //! Invariants
-//! - A shelf that is missing, foreign, damaged or doubtful is left as it is; the others go on (P4).
-//! - A disk that hangs holds up its own shelf alone.
+//! - A shelf that is missing, foreign, damaged or doubtful is not modified; the others continue (P4).
+//! - A hung disk blocks only its own shelf.
 //!
 //! Must not know: where replicas ought to be, what administrators ask.
 
@@ -51,14 +51,14 @@ use self::standing::Standing;
 pub use self::story::explain;
 use crate::limits::PROBED_WITHIN;
 
-/// A shelf that is to be kept.
+/// A shelf for this node to manage.
 pub struct ToKeep {
     pub id: ShelfId,
-    /// How it is opened; the epoch is that of the time before.
+    /// The settings for opening it. The epoch is that of the previous open.
     pub config: ShelfConfig,
 }
 
-/// Small files of which each shelf keeps a copy, by their names.
+/// Small files that are copied to every shelf, by name.
 pub type Copies = Arc<[(&'static str, Vec<u8>)]>;
 
 /// Retires all replicas of a shelf in the cluster's directory, or says why that is not possible now.
@@ -72,18 +72,18 @@ pub struct Common {
     pub replicator: NodeReplicator,
     pub journal: Journal,
     pub retire: Retire,
-    /// How full a shelf may be, in hundredths.
+    /// The fill limit of a shelf, in percent.
     pub full_percent: u32,
-    /// How long a shelf has to be well after trouble, the first time.
+    /// The length of the first probation after a fault.
     pub probation: Duration,
     pub copies: Copies,
 }
 
-/// One shelf of this node, for whoever asks about it.
+/// A handle to one shelf of this node.
 pub struct KeptShelf {
     pub name: String,
     pub id: ShelfId,
-    /// How it was opened first.
+    /// The settings of the first open.
     config: ShelfConfig,
     picture: watch::Receiver<Picture>,
     orders: mpsc::Sender<Order>,
@@ -93,7 +93,7 @@ pub struct KeptShelf {
     replacing: Semaphore,
 }
 
-/// Starts to keep a shelf.
+/// Spawns the keeper of a shelf.
 fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf {
     let ToKeep { id, config } = to_keep;
     let (picture, shown) = watch::channel(Picture::starting());
@@ -134,7 +134,7 @@ fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf
     }
 }
 
-/// Waits until every shelf is in use or known not to be, or until `within` has passed.
+/// Waits until every shelf has left the starting state, for at most `within`.
 pub async fn looked_at(shelves: &Shelves, within: Duration) {
     let looks = shelves.iter().map(|shelf| async move {
         let mut picture = shelf.picture.clone();
@@ -146,7 +146,7 @@ pub async fn looked_at(shelves: &Shelves, within: Duration) {
     }
 }
 
-/// Whether some shelf is in use before the time is up.
+/// Waits until some shelf is in use. Returns false on timeout.
 pub async fn any_opens(shelves: &Shelves, within: Duration) -> bool {
     let deadline = tokio::time::Instant::now() + within;
     while !shelves.iter().any(|shelf| shelf.is_in_use()) {
@@ -158,7 +158,7 @@ pub async fn any_opens(shelves: &Shelves, within: Duration) -> bool {
     true
 }
 
-/// Closes all shelves, each in its own time.
+/// Closes all shelves concurrently.
 pub async fn close(shelves: &Shelves) {
     join_all(shelves.iter().map(|shelf| async move { shelf.order(Order::End).await })).await;
 }
@@ -168,12 +168,12 @@ impl KeptShelf {
         &self.config.dir
     }
 
-    /// How it is now.
+    /// Returns the current status.
     pub fn picture(&self) -> Picture {
         self.picture.borrow().clone()
     }
 
-    /// What was seen that says why it is as it is, a line each. Of one that is well, what it misread within a day.
+    /// Returns the observations behind the state, one per line. For a healthy shelf, these are the misreads of the last day.
     pub fn evidence(&self) -> Vec<String> {
         let picture = self.picture();
         match (picture.state, picture.opened) {
@@ -182,12 +182,12 @@ impl KeptShelf {
         }
     }
 
-    /// Whether it takes part.
+    /// Whether its replicas run.
     pub fn is_in_use(&self) -> bool {
         self.picture.borrow().state.is_in_use()
     }
 
-    /// Whether it was looked at and takes no part.
+    /// Whether it was examined and is not in use.
     pub fn is_out_of_use(&self) -> bool {
         let state = self.picture.borrow().state;
         !state.is_in_use() && state != State::Starting
@@ -199,7 +199,7 @@ impl KeptShelf {
         picture.opened.clone().filter(|_| picture.state.is_in_use())
     }
 
-    /// Says whether an administrator wants it empty: then it leads nothing.
+    /// Sets whether an administrator has drained the shelf. A drained shelf leads no group.
     pub(crate) fn set_drained(&self, is_drained: bool) {
         self.standing.set_drained(self.id, is_drained);
     }
@@ -209,7 +209,7 @@ impl KeptShelf {
         self.standing.is_drained(self.id)
     }
 
-    /// Has it looked at now, if it is not in use.
+    /// Requests an immediate examination, if the shelf is not in use.
     pub async fn look_now(&self) {
         self.order(Order::Look).await;
     }
@@ -224,12 +224,12 @@ impl KeptShelf {
         shelf::keep_copy(&self.config, name, bytes)
     }
 
-    /// Waits until it is closed for good. Cancel safe.
+    /// Waits until the shelf is closed permanently. Cancel safe.
     pub async fn ended(&self) {
         self.orders.closed().await;
     }
 
-    /// Tries its disk, in use or not.
+    /// Tests the disk, whether or not the shelf is in use.
     pub async fn probe(&self) -> Examination {
         let (config, is_open) = (self.config.clone(), self.is_in_use());
         let probing = spawn_blocking(move || shelf::probe(&config, is_open));
@@ -239,7 +239,7 @@ impl KeptShelf {
         }
     }
 
-    /// Has everything on it read from its disk, beginning now unless that is going on; `None` when it is not in use.
+    /// Starts a scrub, unless one is running. Returns `None` if the shelf is not in use.
     pub async fn scrub_now(&self) -> Option<Result<(), ShelfError>> {
         Some(self.scrubs.ask(&self.in_use()?).await)
     }
@@ -252,12 +252,12 @@ impl KeptShelf {
         }
     }
 
-    /// Memory, in bytes, that holds what is written to it and not yet in a file of its own.
+    /// Returns the size of the unflushed write buffers, in bytes.
     pub fn write_buffer_bytes(&self) -> u64 {
         self.in_use().map_or(0, |shelf| shelf.write_buffer_bytes())
     }
 
-    /// How it is, for administrators. It `is_empty` if the directory has no replica on it.
+    /// Returns the status row for administrators. `is_empty` means that the directory lists no replica on the shelf.
     pub fn row(&self, is_empty: bool) -> ShelfRow {
         let picture = self.picture();
         let reason = match picture.state {

@@ -1,7 +1,7 @@
 //! Finds signs that the disk of a new shelf is not mounted, so that no shelf is made on the disk below an empty mount point.
 //!
-//! A note in the node's state directory says where the disk of each shelf was mounted. It is only a hint: it is not synced, and a
-//! node runs without it. Nothing here touches the disk of another shelf, which may hang.
+//! A file in the node's state directory records where the disk of each shelf was mounted. It is only a hint: it is not synced,
+//! and a node runs without it. This module never accesses the disk of another shelf, which may hang.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -16,7 +16,7 @@ fn note_of(config: &ShelfConfig, shelf: &str) -> PathBuf {
     config.state_dir.join(format!("mount-of-{shelf}"))
 }
 
-/// Notes the mount point of a shelf that was just opened. Blocks.
+/// Records the mount point of a shelf that was just opened. Blocks.
 pub(super) fn remember(config: &ShelfConfig) -> io::Result<()> {
     let now = mount_point(&config.dir)?;
     if remembered(config, &config.name).as_ref() == Some(&now) {
@@ -32,7 +32,7 @@ fn remembered(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
     Some(OsString::from_vec(noted).into())
 }
 
-/// Says why the disk of a shelf does not seem to be mounted, if it does not. `others` names shelves of this node. Blocks.
+/// Returns a reason if the disk of a shelf appears not to be mounted. `others` names shelves of this node. Blocks.
 pub(super) fn doubt(config: &ShelfConfig, others: &[String]) -> Option<String> {
     let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
     Place::of(config, others, &fstab, &mounts)?.doubt()
@@ -41,11 +41,11 @@ pub(super) fn doubt(config: &ShelfConfig, others: &[String]) -> Option<String> {
 /// Where a new shelf would be.
 #[derive(Default)]
 struct Place {
-    /// The mount point of the file system that would have it.
+    /// The mount point of the file system that would hold the shelf.
     now: PathBuf,
-    /// That of its old disk.
+    /// The mount point of its old disk.
     before: Option<PathBuf>,
-    /// A mount point on its path that fstab has, and the kernel has not.
+    /// A mount point on its path that is listed in fstab but not mounted.
     unmounted: Option<PathBuf>,
     is_in_memory: bool,
     /// What else the node keeps on that file system.
@@ -85,7 +85,7 @@ impl Place {
                 return Some(format!("its old disk was at {}, {instead}", before.display()));
             }
             _ if self.now == Path::new("/") => "on the system disk".to_owned(),
-            // The node shares this file system already, so somebody wants that.
+            // The node already shares this file system, so sharing is intended.
             (_, [_, _, ..]) => return None,
             (_, [other]) => format!("on the file system of {now}, with {other}"),
             (_, []) if self.is_in_memory => format!("in {now}, which is kept in memory"),

@@ -1,4 +1,4 @@
-//! Makes a new shelf in the place of a lost one. Every refusal comes before the first write, so it has no later effect.
+//! Replaces a lost shelf with a new one. All checks precede the first write, so a refusal has no side effects.
 
 use anyhow::{Context, bail};
 use nix::unistd::{AccessFlags, access};
@@ -31,7 +31,7 @@ impl KeptShelf {
 }
 
 impl Replacement<'_> {
-    /// Notes in the directory that a new shelf is wanted. The keeper makes it at its next look.
+    /// Marks the shelf's directory for a new shelf. The keeper creates it at its next examination.
     pub async fn reserve(self) -> anyhow::Result<()> {
         let (label, dir) = (ShelfLabel::new(&self.shelf.name, 0), self.shelf.config.dir.clone());
         Ok(spawn_blocking(move || shelf::reserve(&label, &dir)).await??)

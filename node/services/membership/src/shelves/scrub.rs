@@ -1,9 +1,9 @@
-//! Has everything on a shelf read from its disk about once a week, and what is damaged replaced by good copies (DESIGN D14).
+//! Scrubs a shelf about once a week: reads all its data from disk, and repairs damage from good copies (DESIGN D14).
 //!
 //! Invariants
-//! - One scrub of a shelf at a time. It ends with the opening, and the next opening goes on where it was.
-//! - Whoever is told that a scrub is wanted may believe it: that is noted on the shelf first.
-//! - A piece counts as mended when that of the very replica that has it damaged was replaced.
+//! - A shelf runs one scrub at a time. The scrub stops when the shelf is closed, and resumes after the next open.
+//! - A scrub request is recorded on the shelf before it is acknowledged.
+//! - A piece counts as repaired only when the copy in the damaged replica was replaced.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -17,17 +17,17 @@ use tokio::time::sleep;
 
 use crate::limits::{MEND_WITHIN, SCRUB_BYTES_PER_SECOND, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER};
 
-/// What the scrubs of a shelf have in common, over all its openings.
+/// The scrub state of a shelf. It survives reopening.
 #[derive(Default)]
 pub(super) struct Scrubs {
-    /// Wakes who scrubs: there may be something to do.
+    /// Wakes the scrub task.
     asked: Notify,
-    /// When the last whole one ended, in milliseconds since 1970; 0 while none is known.
+    /// When the last complete scrub ended, in milliseconds since 1970; 0 if unknown.
     ended_ms: AtomicU64,
 }
 
 impl Scrubs {
-    /// Has everything on the shelf read, beginning now unless that is going on.
+    /// Starts a scrub, unless one is running.
     pub(super) async fn ask(&self, shelf: &Shelf) -> Result<(), ShelfError> {
         let of_call = shelf.clone();
         shelf.run_io(move || of_call.ask_for_scrub()).await?;
@@ -35,7 +35,7 @@ impl Scrubs {
         Ok(())
     }
 
-    /// When everything had last been read, in milliseconds since 1970, if that is known.
+    /// When the last complete scrub ended, in milliseconds since 1970, if known.
     pub(super) fn ended_ms(&self) -> Option<u64> {
         Some(self.ended_ms.load(Ordering::Relaxed)).filter(|ms| *ms > 0)
     }
@@ -47,7 +47,7 @@ impl Scrubs {
     }
 }
 
-/// Scrubs when it is time, or when somebody asks, until the shelf is closed or fails. Tells what each whole scrub came to.
+/// Scrubs on schedule or on request, until the shelf is closed or fails. Reports the result of each complete scrub.
 pub(super) async fn run(
     shelf: Shelf,
     replicator: NodeReplicator,
@@ -58,11 +58,11 @@ pub(super) async fn run(
     if let Ok(Some(last)) = shelf.run_io(move || of_call.last_scrub()).await {
         scrubs.note(&last);
     }
-    // One that was interrupted goes on soon. To begin one, who has just started has other things to do.
+    // Resume an interrupted scrub soon. Delay a new one, because a node is busy after its start.
     let mut pause = SCRUB_RESUMED_AFTER;
     loop {
         let may_begin = tokio::select! {
-            // The failure comes first, or this would take the call that is meant for the next opening.
+            // Check for failure first, or this task would consume a wakeup meant for the next open.
             biased;
             _ = shelf.failed() => return,
             () = scrubs.asked.notified() => false,
@@ -78,11 +78,11 @@ pub(super) async fn run(
         }
         match scrub(&shelf, &replicator).await {
             Ok(report) => {
-                // In this order: who sees that it has ended finds the event.
+                // Report first, so that the event exists once the end time is visible.
                 tell(&report);
                 scrubs.note(&report);
             }
-            // The keeper sees to a shelf that has failed.
+            // The keeper handles a failed shelf.
             Err(error) => return tracing::info!(%error, "a scrub has ended early"),
         }
     }
@@ -113,7 +113,7 @@ async fn scrub(shelf: &Shelf, replicator: &NodeReplicator) -> Result<ScrubReport
     }
 }
 
-/// Runs what reads for long, away from the threads of the shelf.
+/// Runs a long read on a blocking thread, outside the shelf's own threads.
 pub(super) async fn on_a_thread<T: Send + 'static>(
     shelf: &Shelf,
     call: impl FnOnce() -> Result<T, ShelfError> + Send + 'static,
@@ -122,7 +122,7 @@ pub(super) async fn on_a_thread<T: Send + 'static>(
     spawn_blocking(call).await.unwrap_or_else(|error| Err(failed(error)))
 }
 
-/// Has a good copy take the place of a damaged piece. Returns whether the damage is gone.
+/// Replaces a damaged piece with a good copy. Returns whether that succeeded.
 pub(super) async fn mend(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
     let DamagedPiece { replica, index } = piece;
     let mended = replicator.mend_piece(replica, index, MEND_WITHIN).await;
@@ -150,7 +150,7 @@ mod tests {
         Shelf::start(ShelfLabel::new("a", 1), Arc::new(disk.open())).unwrap()
     }
 
-    /// Has an opening scrubbed, and says when everything was read.
+    /// Starts the scrub task of an open shelf, and returns a channel for its reports.
     fn keep(shelf: &Shelf, scrubs: &Arc<Scrubs>) -> mpsc::UnboundedReceiver<ScrubReport> {
         let replicator = Replicator::new(ReplicatorConfig {
             node: NodeId([1; 16]),
@@ -174,18 +174,18 @@ mod tests {
 
     #[tokio::test]
     async fn a_scrub_that_somebody_asks_for_is_done_by_the_opening_that_there_is() {
-        // A random choice between the failure and the call would not be right so often.
+        // Repeat, so that a random choice between the failure and the wakeup cannot pass by luck.
         for _ in 0..20 {
             let (disk, scrubs) = (MemDisk::new("a"), Arc::default());
             let failed = open(&disk);
             let mut told = keep(&failed, &scrubs);
-            // After one scrub it waits for the next call.
+            // After one scrub the task waits for the next request.
             scrubs.ask(&failed).await.unwrap();
             assert!(told.recv().await.is_some() && scrubs.ended_ms().is_some());
             failed.fail(ErrorClass::Link, "it was away for a moment");
             let shelf = open(&disk);
             let mut told = keep(&shelf, &scrubs);
-            // No task runs in between, so the failed opening wakes to both.
+            // No task runs in between, so the task of the failed shelf sees both wakeups.
             shelf.ask_for_scrub().unwrap();
             scrubs.asked.notify_one();
             let report = timeout(SCRUB_RESUMED_AFTER / 2, told.recv()).await;

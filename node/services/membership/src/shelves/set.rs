@@ -1,4 +1,4 @@
-//! The shelves that this node keeps. They come and go while it runs.
+//! The set of shelves that this node manages. Shelves are added and removed at run time.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -12,7 +12,7 @@ use super::keeper::Order;
 use super::standing::Standing;
 use super::{Common, KeptShelf, ToKeep, replace};
 
-/// See the module.
+/// The shelves of this node.
 pub struct Shelves {
     common: Common,
     standing: Arc<Standing>,
@@ -24,7 +24,7 @@ pub struct Shelves {
 }
 
 impl Shelves {
-    /// None yet.
+    /// Creates an empty set.
     pub fn new(common: Common) -> Self {
         Self {
             standing: Arc::new(Standing::new(common.replicator.clone())),
@@ -35,17 +35,17 @@ impl Shelves {
         }
     }
 
-    /// Those that are kept now.
+    /// Returns the current shelves.
     pub fn iter(&self) -> std::vec::IntoIter<Arc<KeptShelf>> {
         self.kept.borrow().clone().into_iter()
     }
 
-    /// Tells of each change.
+    /// Subscribes to changes of the set.
     pub fn subscribe(&self) -> watch::Receiver<Vec<Arc<KeptShelf>>> {
         self.kept.subscribe()
     }
 
-    /// Starts to keep a shelf, unless it is kept already.
+    /// Starts managing a shelf, unless it is already in the set.
     pub fn keep(&self, shelf: ToKeep) {
         self.kept.send_if_modified(|kept| {
             let is_new = kept.iter().all(|other| other.id != shelf.id);
@@ -57,7 +57,7 @@ impl Shelves {
         });
     }
 
-    /// Closes the shelves that are not `wanted`, and leaves their files. A wanted one counts as away until it is kept.
+    /// Closes the shelves that are not `wanted`, and leaves their files. A wanted shelf counts as away until it is added.
     pub(crate) async fn want(&self, wanted: &BTreeSet<ShelfId>) {
         let replicator = &self.common.replicator;
         let mut before = std::mem::replace(
@@ -81,7 +81,7 @@ impl Shelves {
         }
     }
 
-    /// Makes an empty shelf and returns its id, or returns that of the shelf of this node that is there.
+    /// Creates an empty shelf and returns its id. If the directory already holds a shelf of this node, returns that id.
     ///
     /// # Errors
     /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.

@@ -1,6 +1,6 @@
-//! How much room a shelf has, and what it had better not do for want of it (DESIGN D12).
+//! Measures the free space of a shelf, and restricts the shelf as it fills up (DESIGN D12).
 //!
-//! Invariant: what a shelf does not do any more it does again a little later than it stopped, never at the same mark.
+//! Invariant: the watermarks have hysteresis. A restriction is lifted a little below the mark at which it began.
 
 use std::path::Path;
 
@@ -8,17 +8,17 @@ use replication::Room;
 
 use crate::limits::WORKING_BYTES;
 
-/// Room on a shelf's file system, in bytes.
+/// The size and usage of a shelf's file system, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Space {
     pub total: u64,
     used: u64,
-    /// For this process: some file systems keep a part for the administrator.
+    /// The bytes available to this process. Some file systems reserve blocks for the administrator.
     pub free: u64,
 }
 
 impl Space {
-    /// Asks the file system, and hangs with it; `None` when that fails.
+    /// Queries the file system, and blocks if that hangs. Returns `None` on error.
     pub fn of(path: &Path) -> Option<Self> {
         let found = nix::sys::statvfs::statvfs(path).ok()?;
         let bytes = |blocks| wide(found.fragment_size()).saturating_mul(blocks);
@@ -36,7 +36,7 @@ impl Space {
     }
 }
 
-/// The free bytes of the file system of a directory, while it is below a mark. Hangs with that file system.
+/// Returns the free bytes of the file system of `dir`, if its usage is below `mark`. Blocks if the file system hangs.
 pub fn free_bytes(dir: &Path, full_percent: u32, mark: Room) -> Option<u64> {
     let space = Space::of(dir)?;
     (Marks::of(full_percent).room(space, Room::Enough) < mark).then_some(space.free)
@@ -49,23 +49,23 @@ pub fn bytes_before_drops(free: u64, total: u64, full_percent: u32) -> u64 {
     free.saturating_sub(total.div_ceil(1_000).saturating_mul(above_mark))
 }
 
-/// Systems differ in how wide they count.
+/// Widens a count whose integer type depends on the platform.
 fn wide(number: impl Into<u64>) -> u64 {
     number.into()
 }
 
-/// From where on there is only so much room, in thousandths of what this process may use.
+/// The watermarks, in thousandths of the space that this process may use.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Marks {
     marks: [(Room, u32); 4],
     /// From the second mark on, garbage must not wait: groups drop deleted mail until the shelf is below it again.
     pub(super) tight_permille: u32,
-    /// Below a mark by so much, it counts as passed no longer.
+    /// The hysteresis: usage must fall this far below a mark to clear it.
     slack: u32,
 }
 
 impl Marks {
-    /// By the one mark that the operator sets, in hundredths.
+    /// Derives all marks from the operator's fill limit, in percent.
     pub(super) fn of(full_percent: u32) -> Self {
         let full = 10 * full_percent;
         let rest = 1_000_u32.saturating_sub(full);
@@ -82,9 +82,9 @@ impl Marks {
         }
     }
 
-    /// How much room there is, when there was so much `before`.
+    /// Returns the free space level. `before` is the previous level, for hysteresis.
     pub(super) fn room(self, space: Space, before: Room) -> Room {
-        // A few hundredths of a large disk are room enough to go on.
+        // On a large disk, a few percent are enough to keep working.
         let is_tight = |room| {
             room < Room::Nothing || space.free < WORKING_BYTES + if before >= room { WORKING_BYTES / 4 } else { 0 }
         };
@@ -126,7 +126,7 @@ mod tests {
         assert_eq!(room(939, Room::NoGrowth), Room::NoLeaders);
         assert_eq!(room(960, Room::Nothing), Room::Nothing);
         assert_eq!(room(959, Room::Nothing), Room::NoGrowth);
-        // A file system that does not count says nothing.
+        // A file system that reports no sizes causes no restriction.
         let (total, used, free) = (0, 0, 0);
         assert_eq!(marks.room(Space { total, used, free }, Room::Enough), Room::Enough);
     }

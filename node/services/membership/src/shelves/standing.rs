@@ -1,4 +1,4 @@
-//! What the groups are told of the shelves of this node: which had better not lead, and which are short of room.
+//! Reports to the groups which shelves of this node should not lead, and which are low on space.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -9,13 +9,13 @@ use replication::Room;
 
 use super::health::State;
 
-/// See the module. Shared by the keepers of all shelves.
+/// The shelf states that the groups see. Shared by the keepers of all shelves.
 pub(super) struct Standing {
     replicator: NodeReplicator,
     shelves: Mutex<BTreeMap<ShelfId, How>>,
 }
 
-/// How a shelf is, as far as groups go.
+/// The part of a shelf's state that matters to groups.
 #[derive(Clone, Copy)]
 struct How {
     state: State,
@@ -30,24 +30,24 @@ impl Standing {
         Self { replicator, shelves }
     }
 
-    /// Says how a shelf is now.
+    /// Publishes the current state of a shelf.
     pub(super) fn tell(&self, shelf: ShelfId, state: State, room: Room) {
         self.change(shelf, |how| (how.state, how.room) = (state, room));
     }
 
-    /// Says whether a shelf is to be empty.
+    /// Sets whether a shelf is drained.
     pub(super) fn set_drained(&self, shelf: ShelfId, is_drained: bool) {
         if self.is_drained(shelf) != is_drained {
             self.change(shelf, |how| how.is_drained = is_drained);
         }
     }
 
-    /// Whether a shelf is to be empty.
+    /// Whether a shelf is drained.
     pub(super) fn is_drained(&self, shelf: ShelfId) -> bool {
         self.lock().get(&shelf).is_some_and(|how| how.is_drained)
     }
 
-    /// The groups hear nothing more of a shelf.
+    /// Stops reporting a shelf to the groups.
     pub(super) fn forget(&self, shelf: ShelfId) {
         let mut shelves = self.lock();
         shelves.remove(&shelf);
@@ -59,7 +59,7 @@ impl Standing {
     }
 
     fn change(&self, shelf: ShelfId, change: impl FnOnce(&mut How)) {
-        // Told under the lock, so that the last word is the newest.
+        // Publish under the lock, so that an older state cannot overwrite a newer one.
         let mut shelves = self.lock();
         change(shelves.entry(shelf).or_insert(How {
             state: State::Starting,
