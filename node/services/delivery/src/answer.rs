@@ -1,8 +1,8 @@
-//! What the sender of a message hears of it.
+//! The reply to the sender of a message.
 //!
-//! Invariant: an answer that takes a message stands for every addressee of its recipients, each of which has the message or has it
-//! in a queue. For less there are only temporary refusals: who tries again finds those delivered that have the message (DESIGN
-//! M14), and the others perhaps by then. Only a message that is larger than each of their mailboxes may be is refused for good.
+//! Invariant: a reply that accepts a message covers every addressee of its recipients: each has the message in a mailbox or a
+//! queue. Anything less gets a temporary refusal. On the retry, addressees that have the message count as delivered (DESIGN M14),
+//! and the others may succeed. Only a message that exceeds the whole quota of each addressee is refused permanently.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use super::outcome::{Kept, Outcome};
 use super::resolve::Destination;
 use super::{Refusal, Transaction};
 
-/// What a sender hears of a recipient, or of a whole message.
+/// The reply for one recipient, or for a whole message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
     /// It is delivered under this id.
@@ -23,12 +23,12 @@ pub enum Answer {
     DeliveredBefore(DeliveryId),
     /// Some of it waits in a queue, under this id (DESIGN M13).
     Queued(DeliveryId),
-    /// The sender keeps the message.
+    /// The message is not accepted, so the sender stays responsible for it.
     Refused(Refusal),
 }
 
 impl Answer {
-    /// For what became of these addressees; `own` is the message that was sent just now.
+    /// Combines the outcomes of these addressees into one reply. `own` is the id of the current transaction.
     pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a Outcome>) -> Self {
         let mut firsts = Vec::new();
         let mut is_queued = false;
@@ -40,7 +40,8 @@ impl Answer {
                     is_queued |= !matches!(kept, Kept::Here(Accepted::Placed(_)));
                 }
                 Err(failure) => {
-                    // What is not the recipient's own doing comes first: it may be over sooner. What is for ever comes last.
+                    // Prefer `Later`, which is not the recipient's fault and may clear sooner. A permanent refusal has the lowest
+                    // priority.
                     let refusal = failure.refusal();
                     let is_first = refused.is_none_or(|before| before == Refusal::TooLarge);
                     if is_first || refusal == Refusal::Later {
@@ -60,14 +61,14 @@ impl Answer {
         }
     }
 
-    /// Whether the sender need not keep the message.
+    /// Whether the reply accepts the message.
     pub(super) fn takes(self) -> bool {
         !matches!(self, Self::Refused(_))
     }
 }
 
 impl Transaction {
-    /// One for all recipients, or one for each; `outcomes` are those of the addressees, in their order.
+    /// Returns one reply for all recipients, or one for each. `outcomes` are those of the addressees, in order.
     pub(super) fn answers(&self, outcomes: &[Outcome]) -> Vec<Answer> {
         if !self.origin.answers_each {
             return vec![Answer::of(self.id, outcomes.iter())];
@@ -78,8 +79,8 @@ impl Transaction {
         counts.map(of_recipient).collect()
     }
 
-    /// The accounts of which the client knows, once it has these answers, that they have the message. An account of two
-    /// recipients has it for the client only if it does for both.
+    /// Returns the accounts for which these replies confirm delivery to the client. An account behind two recipients counts only
+    /// if both are accepted.
     pub(super) fn told(&self, answers: &[Answer]) -> BTreeSet<AccountId> {
         let mut told = BTreeSet::new();
         let mut untold = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! Whether accounts have room. Over quota is said while the sender still has the message (DESIGN M13).
+//! Quota checks. A full mailbox is reported while the sender still has the message (DESIGN M13).
 
 use std::collections::BTreeSet;
 
@@ -15,16 +15,16 @@ use super::limits::{QUOTA_WITHIN, QUOTAS_AT_ONCE};
 /// Whether an account can take a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Room {
-    /// It can, as far as anybody could say.
+    /// The message fits, or the quota could not be read.
     Left,
-    /// Not until its owner makes room.
+    /// The message does not fit until the owner frees space.
     Full,
-    /// Not with all of its room.
+    /// The message exceeds the whole quota.
     TooSmall,
 }
 
-/// Whether each account can take a message of so many bytes, in their order. Groups of `mute` are not asked, and those
-/// that give no answer join them.
+/// Checks for each account, in order, whether a message of this size fits. Groups in `mute` are skipped, and groups that do not
+/// answer are added to it.
 pub(super) async fn rooms(
     store: &Mailstore,
     accounts: &[Recipient],
@@ -56,7 +56,7 @@ pub(super) async fn rooms(
     answers.into_iter().map(told).collect()
 }
 
-/// Room by the account's own word and by that of the directory, whichever is stricter.
+/// Applies the stricter of the account's own quota and the quota in the directory.
 fn room(held: &Quota, quota_bytes: Option<u64>, bytes: u64) -> Room {
     let quota_bytes = match (held.quota_bytes, quota_bytes) {
         (Some(one), Some(other)) => Some(one.min(other)),

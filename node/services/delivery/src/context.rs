@@ -19,12 +19,12 @@ pub struct DeliveryContext {
     pub zone: ClusterZone,
     /// Signs outgoing mail.
     pub dkim: Dkim,
-    /// Who may send to other sites.
+    /// Decides who may send to other sites.
     pub way_out: WayOut,
     /// Checks and filters incoming mail.
     pub screening: Screening,
     /// One line per accepted or refused recipient.
     pub delivery_log: DeliveryLog,
-    /// What the cluster file says.
+    /// Settings from the cluster file.
     pub settings: Settings,
 }

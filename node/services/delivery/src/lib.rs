@@ -1,37 +1,37 @@
-//! What becomes of a message that somebody hands over, by whatever protocol: the way from a recipient's name to a mailbox
-//! or a queue. `docs/developer/delivery.md` has the states.
+//! Delivers a message, whatever protocol it came by: from a recipient's address to a mailbox or a queue.
+//! `docs/developer/delivery.md` has the states.
 //!
 //! [`Transaction`] takes the steps in their order:
 //!
 //! | when | step | file |
 //! |---|---|---|
-//! | somebody who has logged in sends | whether the sender is an address that they may send as | `sender` |
-//! | a recipient is named | which accounts and addresses elsewhere it stands for | `resolve` |
-//! | | whether it may be elsewhere | `way_out`, `srs` |
-//! | | whether these have room | `check` |
-//! | the message comes in | one that the site answers for is completed | `submission` |
-//! | | it loses its old Return-Path, and its bytes go to the groups of these accounts | `message` |
-//! | it is whole | whether the account that submits it may use its From field | `sender` |
-//! | | a stranger's message is screened: who is refused, and who gets it in Junk | `screen` |
-//! | | what leaves gets DKIM signatures | `outgoing` |
-//! | | each account gets trace headers of its own | `trace` |
-//! | | what leaves gets its sender, group and allowance | `outgoing` |
-//! | | it is placed in the mailboxes, or queued | `place` |
-//! | at each end | what became of each addressee | `outcome` |
-//! | | a notice of success, if the sender asks for one | `success` |
-//! | | what the sender hears | `answer` |
-//! | | a line in the delivery log | `record` |
+//! | an authenticated client sends | check that the account may send as the sender address | `sender` |
+//! | a recipient is named | resolve it to local accounts and remote addresses | `resolve` |
+//! | | check whether it may be remote | `way_out`, `srs` |
+//! | | check the quotas | `check` |
+//! | the message arrives | complete a message that the site is responsible for | `submission` |
+//! | | remove the old Return-Path, and stream the bytes to the accounts' groups | `message` |
+//! | it is complete | check that the submitting account may use the From field | `sender` |
+//! | | screen mail from unauthenticated clients: who is refused, and who gets it in Junk | `screen` |
+//! | | sign outgoing mail with DKIM | `outgoing` |
+//! | | add trace headers for each account | `trace` |
+//! | | choose the sender, group and rate limit of outgoing mail | `outgoing` |
+//! | | store it in the mailboxes, or queue it | `place` |
+//! | at each end | determine the outcome for each addressee | `outcome` |
+//! | | send a success DSN, if the sender requested one | `success` |
+//! | | reply to the sender | `answer` |
+//! | | write a line to the delivery log | `record` |
 //!
-//! `queue` goes on with what was queued for accounts here. `notifier` brings every notice to its readers. `undeliverable`
-//! expires and releases forwarded mail that has failed.
+//! `queue` retries queued deliveries to local accounts. `notifier` delivers every delivery status notification (DSN).
+//! `undeliverable` expires and releases forwarded mail that has failed.
 //!
 //! Invariants
-//! - A recipient is refused for good only on the word of ReadIndex (DESIGN D16); after a message was accepted nothing bounces.
-//! - Every recipient that was accepted or refused is one line of the delivery log.
-//! - A message streams through: of one that arrives a few pieces are in memory, whatever its size. A submitted one may
-//!   also hold a header and the beginning of a part.
+//! - A recipient is refused permanently only after a ReadIndex read (DESIGN D16); after a message was accepted nothing bounces.
+//! - Every accepted or refused recipient gets one line in the delivery log.
+//! - A message is streamed: only a few chunks are in memory, whatever its size. A submitted message may also buffer a header and
+//!   the beginning of a part.
 //!
-//! Must not know: the protocol that a message came by, and its words for a refusal.
+//! Must not know: the protocol that a message came by, and its reply texts.
 
 mod answer;
 mod check;

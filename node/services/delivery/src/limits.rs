@@ -1,4 +1,4 @@
-//! Every bound of deliveries on this node, in one place, with the relations between them proved.
+//! Limits of delivery on this node, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -12,13 +12,13 @@ use net::limits::ADMIN_CALL_WITHIN;
 /// message needs 2 MiB for them; a recipient that would lead past it is refused, over SMTP with 452 4.5.3.
 pub const ACCOUNTS_MAX: usize = 4_000;
 
-/// Time to learn how full the accounts of one recipient are, or whether a group can queue. Without an answer the recipient is taken: the delivery decides,
-/// and a group that stands still makes no sender wait for long.
+/// Timeout for reading the quotas of one recipient's accounts, or for checking that a group can queue. On timeout the recipient
+/// is accepted and the delivery decides, so a stalled group does not delay senders for long.
 pub const QUOTA_WITHIN: Duration = Duration::from_secs(2);
 /// Accounts that are asked at a time.
 pub const QUOTAS_AT_ONCE: usize = 16;
 
-/// By when a message is stored, or its sender is told to try again.
+/// Timeout for storing a message. After it the sender gets a temporary failure.
 pub const STORED_WITHIN: Duration = Duration::from_secs(28);
 
 /// Bytes of the fields Message-ID and Delivered-To that are looked at, for the delivery log and for loops.
@@ -38,16 +38,16 @@ pub const UNDELIVERABLE_COUNT_INTERVAL: Duration = Duration::from_secs(2);
 /// How often it applies the policy to that mail.
 pub const UNDELIVERABLE_EXPIRY_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Time that a submission waits for the note about its foreign From field.
+/// Time that a submission waits for its foreign From field to be recorded.
 pub const FOREIGN_FROM_NOTED_WITHIN: Duration = Duration::from_secs(2);
 
-/// How often the groups led here are looked at for queued deliveries that are due.
+/// Interval at which a node checks the groups that it leads for due deliveries.
 pub const QUEUE_EVERY: Duration = Duration::from_secs(2);
-/// Pages of one group's queue that are worked off, before the next turn.
+/// Pages of one group's queue that are processed in one round.
 pub const QUEUE_PAGES_PER_TURN: usize = 20;
-/// Groups whose queues are worked off at a time.
+/// Groups whose queues are processed concurrently.
 pub const QUEUES_AT_ONCE: usize = 8;
-/// Turns of the queue's worker after which it counts what waits.
+/// Rounds of the queue worker between two counts of the waiting deliveries.
 pub const QUEUE_COUNT_TURNS: u32 = 15;
 /// Time after which an administrator's change to one of the two queues of a group begins no further delivery.
 pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(30);

@@ -1,11 +1,10 @@
-//! What became of each recipient of each message that was offered to this node: one line per recipient, kept for some
-//! days, and found again by the id of the transaction, by Message-ID or by address. `docs/admin/monitoring.md` has the
-//! format.
+//! The delivery log: one line with the outcome for each recipient of each message offered to this node. Lines are retained for
+//! some days, and can be searched by transaction id, Message-ID or address. `docs/admin/monitoring.md` has the format.
 //!
 //! Invariants
-//! - A session never waits for the disk of the log: what finds no room is lost and counted.
-//! - The log proves nothing and nothing depends on it: acknowledged mail is in the mail store, logged or not.
-//! - It is the one place that keeps addresses; its files are readable by their owner alone.
+//! - A session never waits for the log's disk: records that do not fit are dropped and counted.
+//! - Nothing depends on the log: acknowledged mail is in the mail store, logged or not.
+//! - It is the only place that retains addresses; only the owner can read its files.
 //!
 //! Must not know: protocols.
 
@@ -31,7 +30,7 @@ pub use record::{AttemptResult, DeliveryRecord, LoggedOutcome};
 /// Below the state directory.
 const DIR: &str = "delivery-log";
 
-/// Handle to the log of one node. Cheap to clone; the last one that goes lets the writer write what waits, and end.
+/// Handle to the log of one node. Cheap to clone. When the last handle is dropped, the writer flushes and exits.
 #[derive(Clone)]
 pub struct DeliveryLog {
     inner: Arc<Inner>,
@@ -43,14 +42,14 @@ struct Inner {
 }
 
 impl DeliveryLog {
-    /// Opens the log below a node's state directory; makes its directory where there is none. It keeps `days` days.
+    /// Opens the log below a node's state directory, and creates its directory if needed. Retention is `days` days.
     ///
     /// # Errors
     /// When the directory cannot be made, or the writer's thread not be started.
     pub fn open(state_dir: &Path, days: u32) -> io::Result<Self> {
         let dir = state_dir.join(DIR);
         let writer = Writer::open(&dir, days)?;
-        // What comes in while the disk stands still for a moment; a full queue loses records, never time.
+        // Buffers records during a short disk stall. A full queue drops records instead of blocking.
         let (orders, taken) = mpsc::sync_channel(RECORDS_QUEUED_MAX);
         std::thread::Builder::new()
             .name("delivery-log".to_owned())
@@ -59,7 +58,7 @@ impl DeliveryLog {
         Ok(Self { inner })
     }
 
-    /// Puts a record down, soon.
+    /// Queues a record for writing.
     pub fn record(&self, mut record: DeliveryRecord) {
         record.clip();
         if self.inner.orders.try_send(Order::Write(Box::new(record))).is_err() {
@@ -67,18 +66,17 @@ impl DeliveryLog {
         }
     }
 
-    /// Returns once everything recorded before is in its file, or after a while if the disk does not take it. For a
-    /// node's clean stop.
+    /// Waits until all earlier records are written, or until a timeout if the disk stalls. Used at a clean shutdown.
     pub async fn flush(&self) {
         let inner = self.inner.clone();
-        // Only a runtime that ends cancels this, and then there is nobody left who waits.
+        // Only a runtime shutdown cancels this, and then no caller is waiting.
         let _ = spawn_blocking(move || inner.flush()).await;
     }
 
-    /// What is known about a message or an address, newest first.
+    /// Returns the records about a message or an address, newest first.
     ///
     /// # Errors
-    /// When the directory cannot be read. A file that cannot be is left out, and the answer says so.
+    /// When the directory cannot be read. An unreadable file is skipped, and the result says so.
     pub async fn search(&self, query: Query) -> io::Result<Found> {
         let inner = self.inner.clone();
         let search = move || {

@@ -1,7 +1,6 @@
-//! A message on its way in: its bytes go to the groups of its recipients as they come.
+//! An incoming message. Its bytes are streamed to the groups of its recipients.
 //!
-//! Invariant: what was uploaded of a message that is given up is freed, if its groups can be reached, and nobody waits for
-//! it.
+//! Invariant: the uploaded part of an aborted message is freed in the background, if its groups are reachable.
 
 use dkim::Signing;
 use mail_message::limits::NOTICE_HEADER_BYTES_MAX;
@@ -24,17 +23,17 @@ const REMOVED_FROM_OURS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
 
 /// A message that arrives.
 pub struct Message {
-    /// Where it goes, or why it goes nowhere any more.
+    /// The writer of the body, or the error that ended the upload.
     pub(super) body: Result<BodyWriter, StoreError>,
     /// Until its header is over.
     fields: Option<FieldReader<'static>>,
     message_id: Option<String>,
     delivered_to: Vec<Address>,
-    /// Its first bytes, if a notice of success will quote its header.
+    /// Its first bytes, if a success DSN will quote its header.
     pub(super) beginning: Option<Vec<u8>>,
-    /// Of a message that may get a DKIM signature.
+    /// The DKIM digest, if the message may be signed.
     pub(super) signing: Option<Box<Signing>>,
-    /// Of a stranger's message that is screened: the octets as they came.
+    /// The octets as received, if the message is screened.
     pub(super) content: Option<Box<ContentWriter>>,
     /// Until the message is whole, if the site writes Authentication-Results.
     pub(super) forgeries: Option<Box<Forgeries>>,
@@ -67,7 +66,7 @@ impl Message {
         }
     }
 
-    /// Takes the next bytes. After a fault it takes the rest, too, and drops it.
+    /// Appends bytes. After an error it keeps accepting bytes, and discards them.
     pub async fn push(&mut self, bytes: &[u8]) {
         if let Some(content) = &mut self.content {
             content.push(bytes).await;
@@ -95,7 +94,8 @@ impl Message {
         Ok(submitted.authors)
     }
 
-    /// The message is whole: stores what was held back of its header. For a submitted one, [`Self::end_submission`] does.
+    /// Stores the buffered part of the header once the message is complete. For a submitted message, [`Self::end_submission`]
+    /// does this.
     pub(super) async fn flush(&mut self) {
         if self.is_submitted() {
             return;
@@ -165,13 +165,13 @@ impl Message {
         self.message_id.clone()
     }
 
-    /// The addresses that it has passed, once it is whole.
+    /// Returns the Delivered-To addresses, once the message is complete.
     pub(super) fn delivered_to(&mut self) -> &[Address] {
         self.end_header();
         &self.delivered_to
     }
 
-    /// What it holds now.
+    /// Returns the current memory and disk usage.
     pub fn footprint(&self) -> Footprint {
         let mut footprint = self.body.as_ref().map(BodyWriter::footprint).unwrap_or_default();
         footprint.memory_bytes += self.submission.as_deref().map_or(0, Submission::held_bytes);
@@ -186,7 +186,7 @@ impl Message {
         footprint
     }
 
-    /// Gives it up.
+    /// Aborts the message.
     pub fn abort(self) {
         if let Ok(writer) = self.body {
             abort(writer);
@@ -194,7 +194,7 @@ impl Message {
     }
 }
 
-/// Frees what was uploaded. In a task of its own: groups that are out of reach take their time.
+/// Frees the uploaded data in a separate task, because unreachable groups can take long.
 fn abort(writer: BodyWriter) {
     if writer.size() > 0 {
         tokio::spawn(writer.abort());

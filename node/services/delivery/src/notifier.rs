@@ -1,11 +1,12 @@
-//! Brings a notice to whoever may get it, here or at another site.
+//! Delivers a DSN to its recipients, local or remote.
 //!
 //! Invariants
-//! - A notice comes from `<>`, so that nothing answers it.
-//! - No notice goes to another site on the word of a stranger, unless SPF or DKIM confirms the domain: that would be backscatter.
-//! - Sent again under its key, and by way of the same group, a notice arrives once (DESIGN D17).
+//! - A DSN comes from `<>`, so that nothing replies to it.
+//! - To avoid backscatter, no DSN goes to a remote sender named by an unauthenticated client, unless SPF or DKIM confirms the
+//!   domain.
+//! - A DSN that is sent again with the same key, through the same group, arrives once (DESIGN D17).
 //!
-//! Must not know: what a notice says, and when one is owed.
+//! Must not know: the content of a DSN, and when one is due.
 
 use directory::{Directory, Forward, Read, Recipient, Unavailable, Unresolved};
 use dkim::{Dkim, NotReady};
@@ -19,7 +20,7 @@ use mailstore::{Mailstore, StoreError};
 use super::WayOut;
 use crate::DeliveryContext;
 
-/// See the module. Cheap to clone.
+/// Resolves the recipients of DSNs and delivers to them. Cheap to clone.
 #[derive(Clone)]
 pub struct Notifier {
     pub store: Mailstore,
@@ -28,7 +29,7 @@ pub struct Notifier {
     pub dkim: Dkim,
 }
 
-/// Everybody who gets one notice.
+/// The recipients of one DSN.
 pub struct Readers {
     accounts: Vec<Recipient>,
     elsewhere: Vec<Mailbox>,
@@ -42,7 +43,7 @@ impl Readers {
     }
 }
 
-/// Why a notice is not placed yet.
+/// Why a DSN could not be sent yet.
 #[derive(Debug, thiserror::Error)]
 pub enum Untold {
     #[error(transparent)]
@@ -67,7 +68,7 @@ impl Notifier {
         }
     }
 
-    /// Those who read the mail of a sender; `None` if the sender cannot or must not be told.
+    /// Resolves the recipients of a DSN to a sender; `None` if the sender cannot or must not be notified.
     pub async fn sender(&self, to: &NoticesTo) -> Result<Option<Readers>, Untold> {
         let (NoticesTo::Known(sender) | NoticesTo::Unproven(sender)) = to else {
             return Ok(None);
@@ -86,12 +87,12 @@ impl Notifier {
         }
     }
 
-    /// Those who read the mail of the postmaster.
+    /// Resolves the recipients of the postmaster's mail.
     pub async fn postmaster(&self) -> Result<Readers, Untold> {
         self.readers(self.directory.resolve_postmaster().await?).await
     }
 
-    /// Places a notice in the mailboxes here, whatever their quota, and queues it in `group` for the readers elsewhere.
+    /// Stores a DSN in the local mailboxes, ignoring their quota, and queues it in `group` for remote recipients.
     pub async fn send(&self, readers: &Readers, notice: &OwnMessage<'_>, group: GroupId) -> Result<(), Untold> {
         self.send_bounce(readers, notice, group, None).await
     }

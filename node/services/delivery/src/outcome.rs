@@ -1,4 +1,4 @@
-//! What became of each addressee of a message, and why somebody is refused.
+//! The outcome for each addressee of a message, and the reasons for a refusal.
 
 use mailstore::command::Enqueued;
 use mailstore::front::{Accepted, ErrorClass};
@@ -8,45 +8,45 @@ use screening::Ground;
 /// Why a sender, a recipient or a message is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// The sender is none of the account's addresses. For good.
+    /// The sender is none of the account's addresses. Permanent.
     SenderNotOwned,
-    /// The account may not send as an address in the From field. For good.
+    /// The account may not send as an address in the From field. Permanent.
     FromNotOwned,
-    /// A submitted message has a header that is too large to be completed. For good.
+    /// A submitted message has a header that is too large to be completed. Permanent.
     HeaderTooLarge,
-    /// Nobody has this address. For good.
+    /// The address does not exist. Permanent.
     NoSuchRecipient,
-    /// The domain is not of this cluster, and the client may not send elsewhere. For good.
+    /// The domain is not local, and the client may not relay. Permanent.
     NotOurDomain,
-    /// It may, but no mail leaves this cluster. For good.
+    /// The client may relay, but outbound mail is not enabled. Permanent.
     NoWayOut,
-    /// It may, but the recipient has no domain name that another site could have. For good.
+    /// The client may relay, but the recipient has no domain name that another site could have. Permanent.
     NoSuchSite,
-    /// The message was forwarded from here before. For good.
+    /// The message was forwarded from here before. Permanent.
     Loop,
     /// The recipient is an SRS address, and the message is no bounce. Permanent.
     OnlyBounces,
-    /// Screening keeps the message out, on this ground. For good.
+    /// Screening rejects the message on this ground. Permanent.
     Screened(Ground),
     /// Screening has no verdict yet.
     Unscreened,
-    /// The allowance for mail to other sites is used up, and holds all the mail that it may.
+    /// The rate limit for outbound mail is exceeded, and so is its limit of held mail.
     TooMuchHeld,
-    /// The account takes no mail. For good.
+    /// The account accepts no mail. Permanent.
     RecipientDisabled,
     /// The message has as many recipients as it may have: the others need a message of their own.
     TooManyRecipients,
-    /// The recipient has no room, until its owner makes some.
+    /// The recipient is over quota until its owner frees space.
     Full,
-    /// The message is larger than all that the recipient may ever have. For good.
+    /// The message exceeds the recipient's whole quota. Permanent.
     TooLarge,
-    /// The shelves have no room.
+    /// The shelves have no free space.
     NoSpace,
-    /// Nothing was committed, or nobody can say in time whether it was.
+    /// Nothing was committed, or the result was not known in time.
     Later,
 }
 
-/// What became of one addressee.
+/// The outcome for one addressee.
 pub(super) type Outcome = Result<Kept, Failure>;
 
 /// Where the message is for an addressee.
@@ -69,18 +69,18 @@ impl Kept {
     }
 }
 
-/// Why an addressee does not have the message, as far as anybody can say.
+/// Why an addressee does not have the message, as far as is known.
 #[derive(Clone, Debug)]
 pub(super) enum Failure {
-    /// It has no room.
+    /// The account is over quota.
     Full,
-    /// It never has so much.
+    /// The message exceeds the account's whole quota.
     TooSmall,
     /// Too much mail of its originator is held.
     TooMuchHeld,
-    /// The store said so.
+    /// The store returned an error.
     Store(StoreError),
-    /// The store said nothing in time.
+    /// The store did not answer in time.
     Late,
 }
 
@@ -91,18 +91,18 @@ impl Failure {
             Self::TooSmall => Refusal::TooLarge,
             Self::TooMuchHeld => Refusal::TooMuchHeld,
             Self::Store(error) if error.rejection() == Some(Rejection::OverQuota) => Refusal::Full,
-            // A submitted message grows when it is encoded anew.
+            // A submitted message can grow when it is re-encoded.
             Self::Store(error) if error.rejection() == Some(Rejection::Limit(LimitKind::Size)) => Refusal::TooLarge,
             Self::Store(StoreError::NoSpace(_)) => Refusal::NoSpace,
             Self::Store(_) | Self::Late => Refusal::Later,
         }
     }
 
-    /// Says it where somebody may have to look.
+    /// Logs the failure at a level that fits its cause.
     pub(super) fn trace(&self, id: &str) {
         match self {
             Self::Store(error) if error.class() == ErrorClass::Server => {
-                tracing::error!(id, %error, "a message cannot be stored");
+                tracing::error!(id, %error, "failed to store a message");
             }
             Self::Store(error) => tracing::debug!(id, %error, "a message is deferred"),
             Self::Full | Self::TooSmall | Self::TooMuchHeld => {}

@@ -1,12 +1,12 @@
-//! The part of a message that leaves for other sites: which group queues it, with which sender, and whose allowance it counts for
-//! (DESIGN D28).
+//! The part of a message that goes to other sites: which group queues it, with which sender, and against whose rate limit it
+//! counts (DESIGN D28).
 //!
-//! | the recipients elsewhere | reverse path | allowance |
+//! | remote recipients | reverse path | rate limit |
 //! |---|---|---|
-//! | the client has named some | its own | the client's, one for each that it named |
-//! | all come by aliases and forwarding | a person's own; any other is [rewritten](super::srs) | that of the address that forwards, or of its domain if there are several: one for the message |
+//! | the client has named some | the client's | the client's, charged once for each that it named |
+//! | all come from aliases and forwarding | a user's own; any other is [rewritten](super::srs) | that of the forwarding address, or of its domain if there are several: charged once for the message |
 //!
-//! So mail for somebody never uses up what they may send themselves, and a flood for one address holds only its own mail.
+//! So incoming mail never uses up a user's own sending limit, and a flood to one address holds only that address's mail.
 
 use std::collections::BTreeSet;
 
@@ -45,12 +45,14 @@ impl Transaction {
         self.origin.relayer.filter(|_| has_named)
     }
 
-    /// Whether the site answers for the message. What a host of `relay_from` only hands in for addresses here may be a stranger's.
+    /// Whether the site is responsible for the message. Mail that a `relay_from` host passes in only for local addresses may come
+    /// from an unauthenticated sender.
     pub(super) fn is_own(&self) -> bool {
         self.origin.submitter.is_some() || self.relayer().is_some()
     }
 
-    /// `None` if no signature will leave. A stranger's message gets none: its From field may be forged.
+    /// Returns `None` if the message will not be signed. Mail from unauthenticated clients is never signed, because its From
+    /// field may be forged.
     pub(super) fn begin_signing(&self) -> Option<Box<Signing>> {
         let may_sign = self.queueing.is_some() && self.is_own();
         may_sign.then(|| self.context.dkim.begin())?.map(Box::new)
@@ -71,10 +73,11 @@ impl Transaction {
         })
     }
 
-    /// The group that queues what leaves, if anything does. It is always the same for one originator, since it counts the allowance.
+    /// Selects the group that queues the outgoing part, if there is one. One originator always gets the same group, because that
+    /// group tracks its rate limit.
     ///
-    /// The store turns to another group by itself only with a message of one piece. A larger one goes to its groups while it
-    /// arrives, so for that one a group with a majority is found now.
+    /// The store fails over to another group only for a message of one piece. A larger message is streamed to its groups as it
+    /// arrives, so a group with a quorum must be chosen now.
     pub(super) async fn queueing_group(&self) -> Option<GroupId> {
         let (originator, store) = (self.originator()?, &self.context.store);
         let groups = store.outbound_groups();
@@ -95,7 +98,8 @@ impl Transaction {
         Some(own)
     }
 
-    /// What the store queues for other sites; `None` if nothing leaves. `rooms` are those of the accounts, in their order.
+    /// Builds what the store queues for other sites; `None` if nothing is outgoing. `rooms` has the quota results of the
+    /// accounts, in order.
     pub(super) async fn outgoing(
         &self,
         date: InternalDate,
@@ -129,7 +133,7 @@ impl Transaction {
     }
 
     fn outgoing_recipients(&self, rooms: &[Room], knows_forwarding: bool) -> Vec<OutgoingTo> {
-        // A copy that waits for room may never arrive.
+        // A copy that waits for quota may never arrive.
         let with_room = self.accounts().zip(rooms).filter(|(_, room)| **room == Room::Left);
         let mut with_room = BTreeSet::from_iter(with_room.map(|((_, to), _)| to.account));
         // Nobody reads a copy in Junk.
@@ -158,7 +162,7 @@ impl Transaction {
             }
         };
         let mut recipients = Vec::from_iter(self.elsewhere().map(to));
-        // Of an address that is named twice the first counts, and that must not be the one with a copy.
+        // If an address is named twice the first entry counts, and that must not be the one with a copy.
         recipients.sort_by_key(|to| {
             to.forwarded
                 .is_some_and(|forwarded| forwarded.copy == LocalCopy::InMailbox)
@@ -174,7 +178,8 @@ impl Transaction {
         }
     }
 
-    /// A stranger's is rewritten even if it is in one of our domains: forged, it would otherwise pass SPF.
+    /// Returns the outgoing reverse path. That of an unauthenticated client is rewritten even if it is in one of our domains: a
+    /// forged one would otherwise pass SPF.
     async fn outgoing_sender(&self, may_store: bool) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
         let is_own = self.is_own();
         let (ReversePath::Mailbox(sender), Some(by), false) = (&self.sender, self.forwarders().pop_first(), is_own)

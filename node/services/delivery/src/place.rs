@@ -1,7 +1,6 @@
-//! The last step: the message is placed in the mailboxes of its recipients, or queued for those who cannot have it yet, and for
-//! other sites.
+//! The last step: stores the message in the recipients' mailboxes, or queues it for unavailable accounts and for other sites.
 //!
-//! Invariant: a delivery that was begun goes on when nobody waits for it any more: its proposals are settled (DESIGN P6).
+//! Invariant: a started delivery continues even if its caller stops waiting, so its proposals are settled (DESIGN P6).
 
 use mailstore::front::{BodyWriter, DeliverRecipient, Deliveries, Delivery, OpenDeliveries};
 use mailstore::{Mailstore, Rejection, StoreError};
@@ -9,7 +8,7 @@ use tokio::time::{Instant, timeout_at};
 
 use super::outcome::{Failure, Kept, Outcome};
 
-/// What the store has made of a message.
+/// The store's result for a message.
 pub(super) struct Placed {
     /// For the accounts, in their order; empty if the message has failed as a whole.
     pub(super) here: Vec<Outcome>,

@@ -1,5 +1,5 @@
-//! Lines of the delivery log: one for each recipient that is refused when it is named, and one for each addressee of those
-//! whose message came to its end.
+//! Writes the delivery log: one line for each recipient that is refused when it is named, and one for each addressee of a message
+//! that reached its end.
 
 use mail_model::{ForwardPath, ReversePath};
 use mailstore::DeliveryId;
@@ -17,7 +17,7 @@ use crate::log::{DeliveryRecord, LoggedOutcome};
 /// The enhanced code of a recipient whose quota is used up (RFC 3463).
 const MAILBOX_FULL: &str = "4.2.2";
 
-/// What is known of the message itself.
+/// Message metadata for the delivery log.
 #[derive(Default)]
 pub(super) struct Facts {
     pub(super) message_id: Option<String>,
@@ -26,7 +26,7 @@ pub(super) struct Facts {
 }
 
 impl Transaction {
-    /// What became of the addressees of a message that was whole, in their order.
+    /// Logs the outcome for each addressee of a complete message, in order.
     pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[Outcome]) {
         for ((taken, destination, verdict), outcome) in self.screened().zip(outcomes) {
             let outcome = match outcome {
@@ -37,7 +37,7 @@ impl Transaction {
         }
     }
 
-    /// What became of one recipient, at these of its destinations.
+    /// Logs the outcome for one recipient at these destinations.
     pub(super) fn record(
         &self,
         facts: &Facts,
@@ -53,7 +53,7 @@ impl Transaction {
                 LoggedOutcome::Accepted { .. } | LoggedOutcome::Queued { .. } => "accepted",
                 LoggedOutcome::Attempted { result, .. } => result.name(),
                 LoggedOutcome::Refused { .. } => "refused",
-                // No fault of the cluster, and tried again and again.
+                // Counted separately: it is no fault of the cluster, and senders retry it often.
                 LoggedOutcome::Deferred { enhanced: Some(code), .. } if code == MAILBOX_FULL => "full",
                 LoggedOutcome::Deferred { .. } => "deferred",
             }

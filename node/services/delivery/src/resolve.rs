@@ -1,9 +1,10 @@
-//! Whom a recipient stands for: accounts here, and addresses at other sites.
+//! Resolves a recipient to local accounts and remote addresses.
 //!
 //! Invariants
-//! - A recipient is elsewhere only on the word of a fresh read of the directory (DESIGN D16).
-//! - Only its domain decides that. A local part is never read as a route, except one that [`srs`](super::srs) has made.
-//! - A stranger reaches only addresses elsewhere that an administrator has named, and by a bounce the sender of forwarded mail.
+//! - A recipient counts as remote only after a fresh read of the directory (DESIGN D16).
+//! - Only its domain decides that. A local part is never read as a route, except one created by [`srs`](super::srs).
+//! - An unauthenticated client reaches only the remote addresses that an administrator has configured and, with a bounce, the
+//!   sender of forwarded mail.
 //! - A valid SRS address is accepted from any sender, since other sites verify it. Only a bounce is accepted after the data.
 
 use std::collections::BTreeSet;
@@ -14,7 +15,7 @@ use node_base::clock::now_ms;
 
 use super::{Refusal, Transaction, is_site, srs};
 
-/// Where the mail of a recipient goes. Every step looks at the kind, so that the compiler shows what a further one needs.
+/// Where a recipient's mail goes. Every step matches on the variant, so the compiler shows what a new variant needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Destination {
     /// An account of this cluster.
@@ -23,12 +24,12 @@ pub(super) enum Destination {
     Elsewhere(Mailbox, Way),
 }
 
-/// Why a message goes to an address elsewhere.
+/// Why a message goes to a remote address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Way {
     /// The client has named it.
     Named,
-    /// This address here leads there, through these accounts.
+    /// This local address forwards to it, through these accounts.
     Forwarded(Address, Vec<Forwarder>),
     /// The message is a bounce of forwarded mail, and came to a rewritten sender. This address stands for all those of its domain.
     Returned(Address),
@@ -104,7 +105,7 @@ impl Transaction {
         is_first.then_some(destinations).ok_or(Refusal::TooManyRecipients)
     }
 
-    /// The destinations of `mailbox`. With a `way`, it may itself be elsewhere.
+    /// Returns the destinations of `mailbox`. It may itself be remote only if `way` is given.
     async fn find(&self, mailbox: &Mailbox, way: Option<Way>) -> Result<Vec<Destination>, Refusal> {
         let resolved = match mailbox.address() {
             Some(address) => self.context.directory.resolve(&address).await,
@@ -138,7 +139,7 @@ impl Transaction {
             .collect())
     }
 
-    /// The destinations of the first sender of forwarded mail, if `recipient` is the address that stood in for it.
+    /// Returns the destinations of the original sender of forwarded mail, if `recipient` is its SRS address.
     async fn way_back(&self, recipient: &Mailbox) -> Result<Option<Vec<Destination>>, Refusal> {
         if !srs::is_rewritten(recipient.local()) || !self.is_way_out_open().await? {
             return Ok(None);

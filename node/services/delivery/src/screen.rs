@@ -1,4 +1,4 @@
-//! Has a stranger's message [screened](screening), and takes those recipients out of the transaction who do not get it.
+//! Runs [screening] on mail from unauthenticated clients, and removes the refused recipients from the transaction.
 //!
 //! Invariants
 //! - A recipient is refused or deferred before anything is placed, so nothing bounces afterwards.
@@ -65,14 +65,14 @@ impl Transaction {
         }
     }
 
-    /// Gives each addressee a verdict. Returns for each answer why it is a refusal, if it is one; those recipients are gone then.
+    /// Gives each addressee a verdict, and removes the refused recipients. Returns the refusal, if any, for each reply.
     pub(super) async fn screen(&mut self, content: ContentWriter, facts: &Facts) -> Vec<Option<Refusal>> {
         let findings = match self.findings(content).await {
             Ok(findings) => findings,
             Err(error) => {
                 tracing::warn!(
                     id = self.id_text,
-                    "a message is deferred, it cannot be screened: {error:#}"
+                    "failed to screen a message, deferred: {error:#}"
                 );
                 vec![Finding::failure(&error)]
             }
@@ -117,7 +117,7 @@ impl Transaction {
         Ok(judged.findings)
     }
 
-    /// For each answer, the places of the addressees that it stands for.
+    /// Returns, for each reply, the index range of the addressees that it covers.
     fn shares(&self) -> Vec<Range<usize>> {
         let counts = self.recipients.iter().map(|taken| taken.destinations.len());
         let counts = match self.origin.answers_each {
@@ -133,7 +133,7 @@ impl Transaction {
 }
 
 impl Taken {
-    /// Ends the forwarding of Junk, if an account of this address has the message then.
+    /// Stops forwarding Junk if an account behind this address then has the message.
     fn keep_junk_here(&mut self) {
         if !self.verdicts.iter().any(is_junk) {
             return;
@@ -180,7 +180,7 @@ fn refusal(verdict: &Verdict) -> Option<Refusal> {
     }
 }
 
-/// The answers for those who have stayed, with the refusals of [`Transaction::screen`] in their places.
+/// Merges the replies for the remaining recipients with the refusals from [`Transaction::screen`], in order.
 pub(super) fn with_refusals(answers: Vec<Answer>, refusals: &[Option<Refusal>]) -> Vec<Answer> {
     let mut answers = answers.into_iter();
     let answer = |refusal: &Option<Refusal>| refusal.map(Answer::Refused).or_else(|| answers.next());

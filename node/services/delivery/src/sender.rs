@@ -1,8 +1,8 @@
-//! As whom an account may send, in the envelope and in the From field: as its own addresses (incident i31), as those of its
-//! send-as rights, and as anybody from a host that the policy lists. The envelope may also be `<>`, as in notices of mail programs
-//! (RFC 8098 3).
+//! Checks the addresses that an account may use in the envelope and in the From field: its own (incident i31), those of its
+//! send-as rights, and any address from a host that the policy lists. The envelope sender may also be `<>`, as in read receipts
+//! from mail clients (RFC 8098 3).
 //!
-//! Invariant: a refusal for good rests on a fresh read of the directory (DESIGN D16).
+//! Invariant: a permanent refusal is based on a fresh read of the directory (DESIGN D16).
 
 use std::net::IpAddr;
 
@@ -29,7 +29,7 @@ pub fn is_send_as_host(policy: &Policy, peer: IpAddr) -> bool {
 /// Whether `account` may send a message from `sender`.
 ///
 /// # Errors
-/// Why not, or not now.
+/// The permanent or temporary refusal.
 pub async fn check_sender(
     directory: &Directory,
     account: AccountId,
@@ -46,7 +46,8 @@ pub async fn check_sender(
     if may { Ok(()) } else { Err(Refusal::SenderNotOwned) }
 }
 
-/// Whether `account` may send a message with these authors. A foreign one is noted, whether the policy refuses it or not.
+/// Checks that `account` may send a message with these authors. A foreign author is recorded, whether or not the policy refuses
+/// it.
 pub(super) async fn check_authors(
     directory: &Directory,
     account: AccountId,
@@ -70,7 +71,7 @@ pub(super) async fn check_authors(
     };
     let noting = tokio::spawn(note(directory.clone(), command));
     if let Ok(Ok(Err(error))) = timeout(FOREIGN_FROM_NOTED_WITHIN, noting).await {
-        tracing::debug!(%account, %error, "a foreign From field is not noted");
+        tracing::debug!(%account, %error, "failed to record a foreign From field");
     }
     if policy.refuses_foreign_from {
         Err(Refusal::FromNotOwned)
@@ -107,7 +108,7 @@ async fn note(directory: Directory, command: NoteForeignFrom) -> anyhow::Result<
 }
 
 fn later(error: Unavailable) -> Refusal {
-    tracing::warn!(%error, "a sender cannot be checked");
+    tracing::warn!(%error, "failed to check the sender address");
     Refusal::Later
 }
 

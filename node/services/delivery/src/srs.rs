@@ -1,5 +1,5 @@
-//! The Sender Rewriting Scheme. Forwarded mail leaves with a sender in one of our domains, so that it passes SPF at the far side.
-//! That address holds the first sender, and a bounce to it goes back there.
+//! The Sender Rewriting Scheme (SRS). Forwarded mail leaves with a sender in one of our domains, so that it passes SPF at the
+//! remote server. That address encodes the original sender, and a bounce to it is routed back there.
 //!
 //! | sender | becomes |
 //! |---|---|
@@ -24,7 +24,7 @@ use super::limits::{SRS_DAYS, SRS_LOCAL_BYTES_MAX};
 const DAY_MS: u64 = 86_400_000;
 const KEY_LEN: usize = 32;
 const BASE32: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
-/// Letters of a hash: 40 bits, against somebody who can only try them one RCPT at a time.
+/// Characters of a hash: 40 bits, enough against an attacker who gets one guess per RCPT.
 const HASH_LEN: usize = 8;
 /// Takes the place of the sender's domain in a short address. No other site has a name without a dot.
 const SHORT: &str = "short";
@@ -57,7 +57,7 @@ pub(super) fn token_in(way_back: &Mailbox) -> Option<SenderToken> {
     Some(SenderToken(number.to_be_bytes()))
 }
 
-/// What follows a tag, from its separator on.
+/// Returns the text after a tag, including its separator.
 fn behind<'a>(tag: &str, local: &'a str) -> Option<&'a str> {
     let (found, rest) = local.split_at_checked(tag.len())?;
     (found.eq_ignore_ascii_case(tag) && rest.starts_with(['=', '+', '-'])).then_some(rest)
@@ -104,7 +104,7 @@ impl SrsKeys {
         Some((self.rewrite(&short, ours, now_ms)?, StoredSender { token, sender }))
     }
 
-    /// Where a bounce to `address` goes. `None` unless this cluster made that address lately.
+    /// Returns the address that a bounce to `address` goes to. `None` unless this cluster created `address` recently.
     pub(super) fn way_back(&self, address: &Mailbox, now_ms: u64) -> Option<Mailbox> {
         let Host::Domain(ours) = address.host() else {
             return None;

@@ -1,8 +1,8 @@
-//! Completes a message that the site answers for (RFC 6409 section 8): that of a person who has logged in, and that which a host
-//! of `relay_from` sends to other sites.
+//! Completes a message that the site is responsible for (RFC 6409 section 8): one from an authenticated user, or one that a
+//! `relay_from` host sends to other sites.
 //!
-//! Invariant: a repetition is recognized by the bytes that the client sent (DESIGN M14). Our Date and Message-ID differ with each
-//! attempt.
+//! Invariant: a duplicate is recognized by the bytes that the client sent (DESIGN M14), because our Date and Message-ID differ
+//! with each attempt.
 
 use mail_message::{Additions, Author, Completion, HeaderTooLarge};
 use mail_model::ReversePath;

@@ -1,12 +1,12 @@
 //! NOTIFY=SUCCESS for recipients here (RFC 3461 6.2.3, 6.2.7).
 //!
-//! | the recipient stands for | who tells the sender |
+//! | the recipient resolves to | who notifies the sender |
 //! |---|---|
 //! | one account, which has the message | this transaction: "delivered" |
 //! | one account, for which it is queued | the queue, when the account has it |
-//! | anything else here | this transaction: "expanded". Those behind it report only trouble |
+//! | any other local target | this transaction: "expanded". The expanded targets send no success DSN |
 //!
-//! Invariant: the notice is placed before the `250`. A message that is sent again leads to the same notice, which is there once.
+//! Invariant: the DSN is stored before the `250`. A resent message produces the same DSN, which is stored once.
 
 use mail_message::{Notice, NoticeAction, Reported};
 use mail_model::{MessageDsn, Notify, RecipientDsn, StatusCode, typed_address};
@@ -26,7 +26,7 @@ use super::{Answer, Notifier, Transaction, Untold};
 pub(super) const SUCCESS: StatusCode = StatusCode(2, 0, 0);
 
 impl Taken {
-    /// Whether it stands for others than itself or one account.
+    /// Whether it expands to anything other than itself or one account.
     fn is_expanded(&self) -> bool {
         !matches!(
             self.destinations[..],
@@ -60,7 +60,8 @@ impl Taken {
 }
 
 impl Transaction {
-    /// What a queued delivery to an account of `taken` has to remember, if anything. The queue believes the sender of one that has it.
+    /// Returns the DSN parameters that a queued delivery to an account of `taken` must store, if any. The queue trusts the sender
+    /// of a delivery that has them.
     pub(super) fn asked(&self, taken: &Taken) -> Option<AskedNotices> {
         let has_any = self.dsn != MessageDsn::default() || taken.dsn != RecipientDsn::default();
         (has_any || self.is_sender_confirmed).then(|| AskedNotices {
@@ -69,7 +70,7 @@ impl Transaction {
         })
     }
 
-    /// Sends the notices of success that are due now. The message is taken whether or not that works.
+    /// Sends the success DSNs that are due now. The message is accepted even if that fails.
     pub(super) async fn confirm(&self, outcomes: &[Outcome], answers: &[Answer], beginning: &[u8], deadline: Instant) {
         // Clients that are offered DSN get one answer for all.
         let id = match answers {
@@ -97,8 +98,8 @@ impl Transaction {
             }
             match timeout_at(deadline, self.tell(id, action, &recipients, beginning)).await {
                 Ok(Ok(())) => {}
-                Ok(Err(error)) => tracing::warn!(id = self.id_text, %error, "a notice of success is lost"),
-                Err(_) => tracing::warn!(id = self.id_text, "a notice of success was not placed in time"),
+                Ok(Err(error)) => tracing::warn!(id = self.id_text, %error, "failed to send the success DSN, it is dropped"),
+                Err(_) => tracing::warn!(id = self.id_text, "timed out sending the success DSN"),
             }
         }
     }

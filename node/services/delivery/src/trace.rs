@@ -1,4 +1,4 @@
-//! The trace headers of a delivery, which stand before the message for one account (RFC 5321 4.4; DESIGN M1).
+//! The trace headers that are prepended to the message for one account (RFC 5321 4.4; DESIGN M1).
 
 use mail_message::{Received, delivered_to_field, return_path_field};
 use mail_model::{Address, InternalDate};
@@ -28,7 +28,7 @@ impl Transaction {
         }
     }
 
-    /// Everything for one account, whole lines; `received` is the field of [`Self::received`].
+    /// Builds all trace headers for one account, as complete lines. `received` is the field of [`Self::received`].
     pub(super) fn prefix(&self, received: &str, account: &directory::Recipient, verdict: Option<&Verdict>) -> Vec<u8> {
         let mut prefix = return_path_field(&self.sender);
         prefix.push_str(&delivered_to_field(&delivered_to(account)));

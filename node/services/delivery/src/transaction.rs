@@ -1,4 +1,4 @@
-//! One message on its way, from an accepted sender to its last answer: the steps in their order.
+//! A mail transaction: the steps for one message, from an accepted sender to the last reply.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -31,20 +31,20 @@ pub struct Origin {
     pub service: &'static str,
     /// As a Received field names it (RFC 3848), such as `ESMTPS`.
     pub protocol: String,
-    /// Whoever hands it over.
+    /// The client's address.
     pub peer: Peer,
     /// The account that has logged in. Its messages are completed, and their From fields checked.
     pub submitter: Option<AccountId>,
     /// The client, if it may name recipients at other sites.
     pub relayer: Option<Relayer>,
-    /// Whether nobody between can read along.
+    /// Whether the connection is protected from eavesdropping.
     pub is_secure: bool,
-    /// What the client calls itself.
+    /// The client's HELO name.
     pub hello: Option<String>,
-    /// Whether the sender hears of each recipient by itself. If not, one answer stands for all of them, and those whose groups are
-    /// out of reach may be queued.
+    /// Whether the sender gets a reply for each recipient. Otherwise one reply covers all of them, and deliveries to unreachable
+    /// groups may be queued.
     pub answers_each: bool,
-    /// The words for a refusal there, as the delivery log has them.
+    /// Maps a refusal to the protocol's reply, in the form of the delivery log.
     pub words: fn(Refusal) -> delivery_log::LoggedOutcome,
 }
 
@@ -55,7 +55,7 @@ impl Origin {
     }
 }
 
-/// See the module.
+/// The state of one mail transaction.
 pub struct Transaction {
     pub(super) context: Arc<DeliveryContext>,
     pub(super) origin: Origin,
@@ -70,19 +70,20 @@ pub struct Transaction {
     pub(super) recipients: Vec<Taken>,
     /// The group that queues the message for other sites, once that has begun.
     pub(super) queueing: Option<GroupId>,
-    /// The checks of a stranger's host, from the start of the message to its end.
+    /// The checks of an unauthenticated client, which run while the message arrives.
     pub(super) checks: Pending,
     /// The name that these checks have confirmed for the host.
     pub(super) client_name: Option<mail_model::Domain>,
-    /// Whether a stranger may get notices: SPF or DKIM confirms the sender's domain, and the message is not Junk.
+    /// Whether an unauthenticated sender may get DSNs: SPF or DKIM confirms its domain, and the message is not Junk.
     pub(super) is_sender_confirmed: bool,
-    /// Some of its accounts are members of an alias, and have no room.
+    /// Whether some of its accounts are members of an alias and over quota.
     has_full_members: bool,
-    /// The directory is at the level at which it says who forwards. Asked only where that decides who may wait for room.
+    /// Whether the directory is at the level that reports forwarding accounts. Read only where that decides who may wait for
+    /// quota.
     knows_forwarders: bool,
     /// Its one recipient is an SRS address, and it is no bounce.
     pub(super) only_verifies: bool,
-    /// Groups that could not say in time how full their accounts are.
+    /// Groups that did not report their accounts' quotas in time.
     mute: BTreeSet<GroupId>,
 }
 
@@ -98,13 +99,13 @@ pub(super) struct Taken {
     pub(super) verdicts: Vec<Verdict>,
 }
 
-/// What became of a message.
+/// The result of a transaction.
 pub struct Delivered {
     /// One for all recipients, or one for each in their order: see [`Origin::answers_each`].
     pub answers: Vec<Answer>,
-    /// To be closed once the client is known to have heard that the message was taken; dropped if it never is (DESIGN M14).
+    /// Close these once the client is known to have received the acceptance; drop them otherwise (DESIGN M14).
     pub open: Option<OpenDeliveries>,
-    /// Without a Message-ID of the client's own, the answer counts as heard as soon as it is sent.
+    /// Without a Message-ID from the client, the reply counts as received as soon as it is sent.
     pub has_message_id: bool,
 }
 
@@ -119,7 +120,7 @@ impl Delivered {
 }
 
 impl Transaction {
-    /// For a message from `sender`, who may send it; the client may have said how large it is.
+    /// Starts a transaction for an authorized `sender`. The client may have declared the message size.
     pub fn new(
         context: Arc<DeliveryContext>,
         origin: Origin,
@@ -152,7 +153,7 @@ impl Transaction {
     /// Adds a recipient.
     ///
     /// # Errors
-    /// Why the message cannot go there; the others stay.
+    /// Why the recipient is refused. The other recipients are unaffected.
     pub async fn take(&mut self, given: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
         let (admitted, destinations) = match self.resolve(&given).await {
             Ok(destinations) => (self.admit(&destinations).await, destinations),
@@ -183,7 +184,7 @@ impl Transaction {
         {
             return Err(Refusal::TooManyRecipients);
         }
-        // Without a word about its size a message still has one byte.
+        // Without a declared size, assume one byte.
         let bytes = self.declared_bytes.unwrap_or(1);
         let rooms = rooms(&self.context.store, &accounts, bytes, &mut self.mute).await;
         let has_others = has_members_elsewhere(destinations);
@@ -193,7 +194,8 @@ impl Transaction {
             let level = self.context.directory.level(Read::Local).await;
             self.knows_forwarders = level.is_ok_and(|level| level >= Level::FORWARDING);
         }
-        // Of an alias, those with room and those elsewhere have the mail at once; for the others it waits until they have room.
+        // Remote members of an alias and those under quota get the mail at once. For the others it is queued until they have
+        // space.
         if rooms.is_empty() || rooms.contains(&Room::Left) || has_others && self.knows_forwarders {
             self.has_full_members |= rooms.iter().any(|room| *room != Room::Left);
             return Ok(());
@@ -233,7 +235,7 @@ impl Transaction {
             .filter_map(|(taken, destination)| Some((taken, destination.account()?)))
     }
 
-    /// Takes the message of these recipients; no others come.
+    /// Starts receiving the message. No further recipients can be added.
     pub async fn start_message(&mut self) -> Message {
         self.queueing = self.queueing_group().await;
         let groups = self.accounts().map(|(_, account)| account.group).chain(self.queueing);
@@ -251,7 +253,7 @@ impl Transaction {
         message
     }
 
-    /// The message was refused for its form, with `words`.
+    /// Logs that the message was refused for its format with the reply `words`, and aborts it.
     pub fn refuse(self, mut message: Option<Message>, words: &delivery_log::LoggedOutcome) {
         let message_id = message.as_mut().and_then(Message::message_id);
         let facts = Facts { message_id, bytes: 0 };
@@ -263,7 +265,7 @@ impl Transaction {
         }
     }
 
-    /// The message is whole: it has so many bytes.
+    /// Delivers the complete message of `bytes` bytes.
     pub async fn deliver(mut self, mut message: Message, bytes: u64) -> Delivered {
         if self.only_verifies {
             return self.refuse_message(message, Refusal::OnlyBounces);
@@ -350,7 +352,7 @@ impl Transaction {
         Delivered::refused(vec![Answer::Refused(refusal); count])
     }
 
-    /// What becomes of a message that is whole, and in no mailbox yet. The outcomes are those of the addressees, in their order.
+    /// Stores or queues a complete message. Returns the outcomes of the addressees, in order.
     async fn settle(
         &mut self,
         body: BodyWriter,
@@ -390,7 +392,7 @@ impl Transaction {
             .collect()
     }
 
-    /// What each account can take, now that the size is known. It was asked for already where the client declared as much.
+    /// Checks each account's quota against the real size. The earlier check is reused if the client declared at least that size.
     async fn rooms_for(&mut self, bytes: u64) -> Vec<Room> {
         let accounts: Vec<_> = self.accounts().map(|(_, account)| account.clone()).collect();
         let was_asked = self.declared_bytes.is_some_and(|declared| declared >= bytes);
@@ -400,7 +402,7 @@ impl Transaction {
         rooms(&self.context.store, &accounts, bytes, &mut self.mute).await
     }
 
-    /// The delivery to all addressees. Each account has room or not.
+    /// Builds the delivery to all addressees, with each account's quota result.
     async fn delivery(
         &self,
         rooms: &[Room],

@@ -20,7 +20,7 @@ use tokio::time::timeout;
 use super::limits::SRS_KEY_TIMEOUT;
 use super::srs::{SrsKeys, is_short_enough};
 
-/// Somebody who may send anywhere.
+/// A client that may relay to any address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relayer {
     /// A person who has logged in, and the group of the account.
@@ -29,7 +29,7 @@ pub enum Relayer {
     Host(IpAddr),
 }
 
-/// See the module. Cheap to clone.
+/// The rules and SRS keys for sending to other sites. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct WayOut(Arc<Shared>);
 
@@ -40,7 +40,7 @@ struct Shared {
     node: Option<NodeId>,
     /// Whether this node sends by MX.
     is_sender: bool,
-    /// The directory has said that the level is reached. A level never falls.
+    /// Caches that the directory has reached the level. A level never decreases.
     has_level: AtomicBool,
     srs: watch::Sender<Option<SrsKeys>>,
 }
@@ -56,7 +56,7 @@ impl WayOut {
         }))
     }
 
-    /// Whether mail may leave. A refusal for good needs [`Read::Fresh`].
+    /// Whether outbound mail is enabled. A permanent refusal needs [`Read::Fresh`].
     pub async fn is_open(&self, directory: &Directory, read: Read) -> Result<bool, Unavailable> {
         let Shared { config, has_level, .. } = &*self.0;
         if config.is_some() && !has_level.load(Ordering::Relaxed) && directory.level(read).await? >= Level::MAIL_OUT {
@@ -65,8 +65,8 @@ impl WayOut {
         Ok(has_level.load(Ordering::Relaxed))
     }
 
-    /// The client at `peer`, if it may send anywhere without a log-in. A balancer never may: its own address stands for every
-    /// client that it does not name.
+    /// Returns the client at `peer` if it may relay without authentication. A load balancer never may, because its own address
+    /// stands for every client that it does not name.
     pub fn host(&self, peer: Peer) -> Option<Relayer> {
         let (Peer::Ip(address), Some(config)) = (peer, &self.0.config) else {
             return None;
@@ -75,14 +75,14 @@ impl WayOut {
         may.then(|| Relayer::Host(address.to_canonical()))
     }
 
-    /// Who sends what this node queues for `host`: the node itself if it can, else any sender.
+    /// Selects the node that sends mail queued here for `host`: this node if it can, otherwise any sender (`None`).
     pub(crate) fn node_for(&self, host: &Host) -> Option<NodeId> {
         let has_smarthost = |config: &OutboundConfig| config.smarthosts_for(host).next().is_some();
         let can_send = self.0.is_sender || self.0.config.as_ref().is_some_and(has_smarthost);
         self.0.node.filter(|_| can_send)
     }
 
-    /// The allowance of the cluster file.
+    /// The rate limit from the cluster file.
     pub(super) fn allowance(&self) -> Allowance {
         let config = self.0.config.as_ref();
         Allowance {

@@ -1,6 +1,7 @@
 //! The canonical forms of header fields and of a body (RFC 6376 section 3.4), for signing and for verifying. Pure.
 //!
-//! Those of `mail_auth` 0.13 are not used. It hashes lines of white space at the end of a body, and takes a form feed for a blank.
+//! The implementations in `mail_auth` 0.13 are not used: they hash whitespace lines at the end of a body, and treat a form feed
+//! as a blank.
 
 use std::mem::take;
 

@@ -1,4 +1,4 @@
-//! The worker by which every node gets the DKIM keys from the directory.
+//! The worker that loads the DKIM keys from the directory on every node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use super::key::Signer;
 use super::limits::DKIM_EVERY;
 use super::{Dkim, Known};
 
-/// See the module.
+/// Reloads the DKIM keys when the directory changes.
 pub struct DkimFollower(pub Arc<NodeContext>, pub Directory, pub Dkim);
 
 impl Worker for DkimFollower {
@@ -28,7 +28,7 @@ impl Worker for DkimFollower {
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
             if let Err(error) = self.round().await {
-                tracing::debug!(%error, "the DKIM keys wait for the directory");
+                tracing::debug!(%error, "failed to read the DKIM keys from the directory, will retry");
             }
             let _ = timeout(DKIM_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
         }
@@ -36,7 +36,8 @@ impl Worker for DkimFollower {
 }
 
 impl DkimFollower {
-    /// Reads the keys first, so that no domain is older than their count of steps, and the secret has the wrapper of each.
+    /// Reads the keys first, so that the domain records are at least as new as the keys' step counter, and the secret has the
+    /// wrapper of each key.
     async fn round(&self) -> anyhow::Result<()> {
         let Self(local, directory, dkim) = self;
         let keys = directory.dkim_keys(Read::Local).await?;
@@ -44,7 +45,7 @@ impl DkimFollower {
         let open = |secret| Wrappers::open(&secret, local.plan.cluster, &local.key);
         let wrappers = keyring.secret.and_then(open);
         let is_known = |old: &Known| old.keys == keys && old.wrappers == wrappers;
-        // A node that has just joined lets mail wait for the secret, and does not send it unsigned.
+        // A node that has just joined holds mail until it has the secret, instead of sending it unsigned.
         if (wrappers.is_none() && !keys.pairs.is_empty()) || dkim.0.borrow().as_deref().is_some_and(is_known) {
             return Ok(());
         }

@@ -1,6 +1,7 @@
-//! The worker that makes and withdraws keys, and says which of them sign, while this node leads the system group.
+//! The worker that creates and withdraws keys, and selects the signing keys, while this node leads the system group.
 //!
-//! Invariant: each round works its step out anew from the directory and the DNS. So the next leader goes on where this one ended.
+//! Invariant: each round derives its step from the directory and the DNS alone, so the next leader continues where this one
+//! stopped.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -26,7 +27,7 @@ use super::plan::{self, Next, Presence};
 use super::report::selectors;
 use super::{Dkim, Known, key, published};
 
-/// See the module.
+/// Rotates the DKIM keys and checks their DNS records.
 pub struct DkimKeeper {
     pub local: Arc<NodeContext>,
     /// The keys in use.
@@ -35,11 +36,11 @@ pub struct DkimKeeper {
     pub resolver: Resolver,
 }
 
-/// When to look at each domain again. It only saves work: a new leader, and a new pair, begin without it.
+/// When to check each domain again. This is only an optimization: a new leader or a new key pair starts with an empty schedule.
 #[derive(Default)]
 struct Schedule {
     last_number: u64,
-    /// With the pause that ends then.
+    /// The next check time of each domain, and the interval that led to it.
     due: BTreeMap<Domain, (Instant, Duration)>,
 }
 
@@ -53,7 +54,7 @@ impl Worker for DkimKeeper {
             match known.filter(|_| self.local.replicator.leads(GroupId::SYSTEM)) {
                 Some(known) => match self.round(&known, &mut schedule).await {
                     Ok(()) => {}
-                    Err(error) => tracing::debug!(%error, "the DKIM keys wait for the next round"),
+                    Err(error) => tracing::debug!(%error, "failed to update the DKIM keys, will retry"),
                 },
                 None => schedule = Schedule::default(),
             }

@@ -15,7 +15,7 @@ use rustls::pki_types::PrivateKeyDer;
 
 use super::signing::Digest;
 
-/// A new pair. Blocks for up to a second.
+/// Generates a key pair. Blocks for up to a second.
 pub(super) fn make(wrappers: &Wrappers) -> anyhow::Result<[DkimKey; 2]> {
     // Not every receiver verifies a longer key (RFC 8301 section 3.2).
     let (rsa, ed25519) = (rsa::KeyPair::generate(KeySize::Rsa2048)?, Ed25519KeyPair::generate()?);
@@ -86,7 +86,7 @@ impl Signer {
         signature.write(&mut signed, false);
         let made = self.key.sign(signed.as_slice());
         signature.b = made
-            .inspect_err(|error| tracing::warn!(%error, "a DKIM key fails to sign"))
+            .inspect_err(|error| tracing::warn!(%error, "failed to sign with a DKIM key"))
             .ok()?;
         signature.write(&mut field, true);
         // A signature that fills its last line is followed by a fold. dkimpy takes that for part of what is signed, and fails.

@@ -9,7 +9,7 @@
 //!   the cluster file skips.
 //! - A private key leaves a node only wrapped.
 //!
-//! Must not know: who sent a message. Callers pass only mail for whose From field the site answers.
+//! Must not know: who sent a message. Callers pass only mail whose From field the site is responsible for.
 
 pub mod canonical;
 mod follower;
@@ -51,7 +51,7 @@ pub use self::signing::Signing;
 #[derive(Clone)]
 pub struct Dkim(watch::Sender<Option<Arc<Known>>>);
 
-/// What this node has last read in the directory.
+/// The DKIM state that this node last read from the directory.
 #[derive(Default)]
 struct Known {
     keys: DkimKeys,
@@ -85,8 +85,8 @@ impl Dkim {
         self.0.borrow().as_deref().is_none_or(is_in_use).then(Signing::new)
     }
 
-    /// The `DKIM-Signature` fields of a whole message, to stand above all its other fields. Empty if its author is of no domain
-    /// that signs. Cancel safe.
+    /// Returns the `DKIM-Signature` fields for a complete message, to be put above all its other fields. Empty if signing is not
+    /// enabled for the author's domain. Cancel safe.
     ///
     /// # Errors
     /// If the keys have not come within [`DKIM_READY_WITHIN`].
@@ -115,7 +115,7 @@ impl Dkim {
 }
 
 impl Known {
-    /// Mail from a subdomain, such as a notice or that of a server, is signed by the nearest domain above it.
+    /// Mail from a subdomain, such as a DSN or mail from a server, is signed by the nearest parent domain.
     fn sign(&self, signing: Signing, now_s: u64) -> String {
         let Some(digest) = signing.finish() else {
             return String::new();

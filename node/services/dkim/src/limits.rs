@@ -1,4 +1,4 @@
-//! Every bound of DKIM, with the relations between them proved.
+//! Limits of DKIM signing, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -7,14 +7,14 @@ use mail_model::limits::DOMAIN_BYTES_MAX;
 
 /// A cluster with a zone makes new keys when the present ones are this old.
 pub const DKIM_ROTATED_AFTER: Duration = Duration::from_secs(180 * 86_400);
-/// How often a node looks at the keys without news of the directory.
+/// Interval at which a node rereads the keys if the directory does not change.
 pub const DKIM_EVERY: Duration = Duration::from_secs(2);
-/// How long a message waits at a node that has not got the keys yet. Then its sender is told to try again.
+/// How long a message waits on a node that has not loaded the keys yet. Then the sender gets a temporary failure.
 pub const DKIM_READY_WITHIN: Duration = Duration::from_secs(5);
 
-/// The longest pause between two looks at the name servers of a domain that lacks a record. Pauses double from [`DKIM_EVERY`] on.
+/// Longest interval between DNS checks of a domain that lacks a record. The interval doubles, starting at [`DKIM_EVERY`].
 pub const DKIM_LACKING_EVERY: Duration = Duration::from_secs(300);
-/// The pause for a domain that signs with the newest keys.
+/// Interval between DNS checks of a domain that signs with the newest keys.
 pub const DKIM_SIGNING_EVERY: Duration = Duration::from_secs(3_600);
 /// Domains whose name servers are asked at once.
 pub const DKIM_DOMAINS_AT_ONCE: usize = 32;

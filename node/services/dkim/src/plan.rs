@@ -1,4 +1,4 @@
-//! Decides when pairs come and go, and which keys sign for a domain.
+//! Decides when key pairs are created and withdrawn, and which keys sign for a domain.
 //!
 //! Must not know: the network, the clock.
 
@@ -7,15 +7,15 @@ use directory::{DkimDomain, DkimKeys, DkimPair};
 
 use super::limits::{DKIM_LACK_BYTES_MAX, DKIM_ROTATED_AFTER};
 
-/// What becomes of the pairs.
+/// The next change to the key pairs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Next {
     Make,
     Withdraw(u64),
 }
 
-/// `is_secret` says of a pair that no removed node knows it. Without a zone a person has to publish each new pair, so age alone
-/// replaces none.
+/// `is_secret` tells whether a pair is unknown to all removed nodes. Without a zone an administrator must publish each new pair,
+/// so age alone does not trigger rotation.
 pub(super) fn next(
     keys: &DkimKeys,
     is_secret: impl Fn(&DkimPair) -> bool,
@@ -43,8 +43,8 @@ pub(super) enum Presence {
     Nowhere(String),
 }
 
-/// How a domain signs from now on. For each `wanted` algorithm it takes the newest key whose record is everywhere. A key that signs
-/// goes on until a newer one does, or its record is nowhere. `presence` has one entry for each pair.
+/// Selects the signing keys of a domain. For each `wanted` algorithm it takes the newest key whose record is on all servers. A
+/// key in use stays until a newer one replaces it, or no server has its record. `presence` has one entry per pair.
 pub(super) fn signing(
     wanted: Signatures,
     pairs: &[DkimPair],

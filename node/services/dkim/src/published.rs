@@ -1,6 +1,7 @@
 //! Finds out which authoritative servers have the record of a key.
 //!
-//! The resolver only names the servers. It is not asked for the record: it would ask one server, and remember a "no".
+//! The resolver is used only to find the servers. For the record itself it would query just one server, and cache a negative
+//! answer.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -16,7 +17,7 @@ use net::resolver::{Resolver, text_of};
 use super::limits::{DKIM_ALIASES_MAX, DKIM_SERVERS_MAX};
 use super::plan::Presence;
 
-/// What a server has at a name.
+/// The records that a server has for a name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Held {
     /// Maybe none.
@@ -24,7 +25,7 @@ pub(super) enum Held {
     Alias(String),
 }
 
-/// The DNS. An error says in words that nobody knows.
+/// The DNS queries that this check needs. An error explains why the answer is unknown.
 pub(super) trait Servers: Sync {
     /// The names of the authoritative servers for `name`.
     fn of(&self, name: &str) -> impl Future<Output = Result<BTreeSet<String>, String>> + Send;
@@ -100,7 +101,7 @@ impl Servers for Resolver {
         Err(format!("the DNS has no name server for {name}"))
     }
 
-    /// One address speaks for the server: this machine may lack a route to the others.
+    /// One answering address is enough per server, because this machine may lack a route to the others.
     async fn ask(&self, server: &str, name: &str) -> Result<Held, String> {
         let kinds = [RecordType::A, RecordType::AAAA].map(|kind| Self::ask(self, server, kind));
         let found = join_all(kinds).await.into_iter().flatten();

@@ -1,4 +1,4 @@
-//! What administrators are told of the DKIM keys.
+//! The DKIM status report for administrators.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use mail_model::Domain;
 
 use super::{Dkim, Known, key};
 
-/// Of all keys, and of these domains. Only a `wanted` signature can lack.
+/// Reports on all keys and on these domains. Only a `wanted` signature can be reported as missing.
 pub fn report(
     wanted: Signatures,
     keys: &DkimKeys,
@@ -57,7 +57,8 @@ pub(super) fn selectors(keys: &DkimKeys, domain: &DkimDomain) -> Vec<String> {
 }
 
 impl Dkim {
-    /// What somebody has to look at, as far as this node knows. A domain without records is not such a thing: it may send no mail.
+    /// Returns a problem that needs an administrator, as far as this node knows. A domain without records is no problem: it may
+    /// send no mail.
     pub fn trouble(&self) -> Option<String> {
         let known = self.0.borrow().clone()?;
         let mut in_use = known.keys.pairs.iter().filter(|pair| pair.domains != [0; 2]);

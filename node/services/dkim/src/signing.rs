@@ -1,6 +1,6 @@
 //! Digests a message while it streams by: the fields to sign, their author, and the hash of the body. Pure.
 //!
-//! Invariant: how the message is cut into pieces never shows.
+//! Invariant: the result does not depend on how the message is split into chunks.
 
 use std::mem::replace;
 

@@ -1,4 +1,4 @@
-//! Signatures: the published examples, odd messages, and whose mail is signed. `chaos-tests` has other people's verifiers.
+//! Tests of signing: the RFC examples, unusual messages, and which mail is signed. `chaos-tests` uses third-party verifiers.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::signature::{ED25519, RSA_PKCS1_1024_8192_SHA256_FOR_LEGACY_USE_ONLY as RSA, UnparsedPublicKey};

@@ -1,7 +1,7 @@
-//! The claims that this node holds in one group, each with its end by this node's monotonic clock.
+//! The claims that this node holds in one group, each with its expiry on this node's monotonic clock.
 //!
-//! Invariant: an end is [`CLAIM_USED_FOR`] after an instant before the entry was proposed that granted or renewed the claim. So the
-//! holder stops before the group grants another claim (DESIGN D28).
+//! Invariant: a claim expires [`CLAIM_USED_FOR`] after an instant that precedes the proposal of the entry that granted or renewed
+//! it. So the holder stops before the group grants another claim (DESIGN D28).
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -20,7 +20,7 @@ pub(super) type ClaimName = (OutboundName, LogIndex);
 #[derive(Clone, Default)]
 pub(super) struct Claims(Arc<Mutex<HashMap<ClaimName, watch::Sender<Instant>>>>);
 
-/// One claim. It is renewed, and takes its places, until it is dropped.
+/// One claim. It is renewed, and holds its semaphore permits, until it is dropped.
 pub(super) struct Held {
     pub(super) name: ClaimName,
     end: watch::Sender<Instant>,
@@ -50,21 +50,21 @@ impl Claims {
         ending.map(|(name, _)| *name).collect()
     }
 
-    /// The group has renewed a claim, as it was asked to at `asked_at`.
+    /// Records that the group has granted a renewal requested at `asked_at`.
     pub(super) fn renewed(&self, name: &ClaimName, asked_at: Instant) {
         if let Some(end) = self.lock().get(name) {
             end.send_replace(asked_at + CLAIM_USED_FOR);
         }
     }
 
-    /// A claim ends now, for good.
+    /// Expires a claim now. It is not renewed again.
     pub(super) fn end(&self, name: &ClaimName) {
         if let Some(end) = self.lock().remove(name) {
             end.send_replace(Instant::now());
         }
     }
 
-    /// All claims end now, for good.
+    /// Expires all claims now. They are not renewed again.
     pub(super) fn end_all(&self) {
         for (_, end) in self.lock().drain() {
             end.send_replace(Instant::now());
@@ -77,7 +77,7 @@ impl Claims {
 }
 
 impl Held {
-    /// Follows the end of the claim.
+    /// Subscribes to the expiry time of the claim.
     pub(super) fn end(&self) -> watch::Receiver<Instant> {
         self.end.subscribe()
     }

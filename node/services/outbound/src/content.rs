@@ -4,7 +4,7 @@
 //! |---|---|
 //! | has 8-bit text, and the server lacks 8BITMIME | the text is encoded; if we have signed the message, we sign the result |
 //! | forwarded, without a DKIM signature | long lines are encoded |
-//! | signed by us | signatures that this way out does not want are left out |
+//! | signed by us | signatures that this route does not want are left out |
 //!
 //! Invariants
 //! - The stored message never changes. Each attempt converts it again.
@@ -198,7 +198,7 @@ mod tests {
             [tags(&fresh, "bh"), tags(&fresh, "h")]
         );
 
-        // A stranger can write our domain into From.
+        // An unauthenticated client can put our domain into From.
         let forwarded = Queued {
             is_forwarded: true,
             dkim,

@@ -1,6 +1,6 @@
-//! The worker of the outbound queues on this node: it runs a [`Shift`] for each group, and tells them who can send.
+//! The outbound queue worker of this node. It runs a [`Shift`] for each group, and tells the runners which nodes can send.
 //!
-//! Invariant: all shifts share [`CLAIMED_RECIPIENTS_MAX`] places, first come, first served.
+//! Invariant: all queue runners share [`CLAIMED_RECIPIENTS_MAX`] permits, in FIFO order.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use super::limits::{CLAIMED_RECIPIENTS_MAX, CLAIMS_END_WITHIN, COUNTED_EVERY, NO
 use super::post::{NodePost, Post};
 use super::shift::Shift;
 
-/// What the shifts of a node share.
+/// The state that the queue runners of a node share.
 pub(super) struct Office<P> {
     pub(super) post: P,
     pub(super) notifier: Notifier,
@@ -34,18 +34,18 @@ pub(super) struct Office<P> {
     pub(super) stopping: watch::Receiver<bool>,
     /// One permit for each recipient under a claim.
     pub(super) places: Arc<Semaphore>,
-    /// One permit for each notice that is being written.
+    /// One permit for each DSN that is being written.
     pub(super) desks: Semaphore,
 }
 
-/// See the module. It ends by itself when the node stops.
+/// Starts and supervises the queue runners. It exits when the node stops.
 pub(super) struct Dispatcher<P> {
     pub(super) office: Arc<Office<P>>,
-    /// The node waits for it as for a session: groups are needed to give claims back.
+    /// Shutdown waits for this worker as for a session, because releasing claims needs the groups.
     pub(super) _session: TaskTrackerToken,
 }
 
-/// The worker of a node from which mail leaves.
+/// Creates the outbound queue worker of a node.
 pub fn dispatcher(
     delivery: &DeliveryContext,
     local: Arc<NodeContext>,
@@ -80,13 +80,13 @@ impl<P: Post> Worker for Dispatcher<P> {
             () = self.count() => {}
         }
         if timeout(CLAIMS_END_WITHIN, shifts.join_all()).await.is_err() {
-            tracing::warn!("some mail for other sites waits until the claims of this node end");
+            tracing::warn!("timed out releasing this node's claims, some outbound mail waits until they expire");
         }
     }
 }
 
 impl<P: Post> Dispatcher<P> {
-    /// Starts a shift for each group that has none, and keeps the roster up to date. Runs for ever.
+    /// Starts a queue runner for each group that has none, and keeps the roster up to date. Runs forever.
     async fn staff(&self, shifts: &mut JoinSet<()>) {
         let Office { post, notifier, .. } = &*self.office;
         let roster = loop {
@@ -105,7 +105,7 @@ impl<P: Post> Dispatcher<P> {
             }
             sleep(ROSTER_EVERY).await;
             if let Some(Err(error)) = shifts.try_join_next() {
-                // The supervisor shows it, and starts all shifts again.
+                // The supervisor reports the panic and restarts all queue runners.
                 std::panic::resume_unwind(
                     error
                         .try_into_panic()
@@ -118,7 +118,7 @@ impl<P: Post> Dispatcher<P> {
         }
     }
 
-    /// Shows the queues that this node leads, so that a sum over all nodes counts each once. Runs for ever.
+    /// Exports gauges for the queues that this node leads, so that a sum over all nodes counts each queue once. Runs forever.
     #[expect(clippy::cast_precision_loss, reason = "a gauge is a float")]
     async fn count(&self) {
         let Office { post, notifier, .. } = &*self.office;
@@ -150,7 +150,7 @@ impl<P: Post> Dispatcher<P> {
 impl<P> Office<P> {
     /// Waits until the node stops. Cancel safe.
     pub(super) async fn stopped(&self) {
-        // Without its sender the node is gone.
+        // A closed channel means that the node is gone.
         let _ = self.stopping.clone().wait_for(|is_stopping| *is_stopping).await;
     }
 }

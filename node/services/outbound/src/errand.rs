@@ -1,4 +1,4 @@
-//! One row under one claim: the notices that it owes, then the attempt, then what the group has to hear of both.
+//! Processes one claimed queue row: sends its pending DSNs, attempts delivery, and builds the settlement for the group.
 
 use std::sync::Arc;
 
@@ -17,10 +17,10 @@ use super::dispatcher::Office;
 use super::parcel::{Attempt, NotTried, Parcel, Protection};
 use super::post::Post;
 
-/// What the delivery log calls the way of a message that leaves.
+/// The protocol name of outbound attempts in the delivery log.
 const PROTOCOL: &str = "outbound";
 
-/// See the module.
+/// The task that processes one claimed row.
 pub(super) struct Errand<P> {
     pub(super) office: Arc<Office<P>>,
     pub(super) queue: OutboundQueue,
@@ -34,7 +34,7 @@ impl<P: Post> Errand<P> {
     pub(super) async fn run(self, held: &Held) -> Settlement {
         let row = &self.entry.row;
         let owes_notice = row.recipients.iter().any(|to| to.owed.is_some());
-        // Boxed, so that the thousands of errands that wait for a connection need no room for it.
+        // Boxed, so that the thousands of tasks that wait for a connection stay small.
         let told = if owes_notice {
             Box::pin(self.tell()).await
         } else {
@@ -44,7 +44,7 @@ impl<P: Post> Errand<P> {
         let reaches = host.is_none_or(|host| self.office.post.reaches(host));
         let attempts = match host.filter(|_| self.purpose() != Purpose::Notices) {
             Some(host) if reaches => self.office.post.send(self.parcel(host, held)).await,
-            // No sender has come for it. As an attempt, that shows in the queue and leads to notices.
+            // No sender node has claimed the row. Recording an attempt makes that visible in the queue and triggers DSNs.
             Some(_) if self.lane == Lane::AnySender => Ok(row.waiting().map(|_| without_sender()).collect()),
             Some(_) | None => Ok(Vec::new()),
         };
@@ -146,7 +146,7 @@ fn without_sender() -> Attempt {
     }
 }
 
-/// What the queue keeps of an attempt.
+/// Converts an attempt to the form that the queue stores.
 fn result(recipient: u16, attempt: Attempt) -> RecipientResult {
     let clipped = |mut text: String, bytes_max| {
         text.truncate(text.floor_char_boundary(bytes_max));

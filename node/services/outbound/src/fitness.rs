@@ -1,5 +1,5 @@
-//! Which sender addresses of this node may be used: those whose PTR record names the HELO name, which leads back to them. Large
-//! providers refuse mail from any other address, and remember it.
+//! Checks which sender addresses of this node may be used: the PTR record must name the HELO name, which must resolve back to the
+//! address (forward-confirmed reverse DNS). Large providers refuse mail from any other address, and remember it.
 //!
 //! Invariant: an address is used only after the DNS has confirmed it. A resolver that fails changes no verdict.
 
@@ -22,7 +22,7 @@ use tokio::time::sleep;
 
 use crate::fitness::limits::{FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY};
 
-/// What is known of one address. A text says what to mend.
+/// The check result for one address. A text says what to fix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Verdict {
     Fit,
@@ -52,7 +52,7 @@ impl Fitness {
         troubles.flatten().collect()
     }
 
-    /// Takes the result of a check. Returns the verdict if it is another one now.
+    /// Stores the result of a check. Returns the verdict if it has changed.
     fn learn(&self, address: IpAddr, found: Verdict) -> Option<Verdict> {
         let is_news = match (self.0.borrow().get(&address), &found) {
             (Some(_), Verdict::Unknown(_)) => false,

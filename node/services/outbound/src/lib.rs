@@ -1,13 +1,13 @@
-//! Mail to other sites, from the queue to the far side's reply (DESIGN D28). `docs/developer/outbound.md` has the states.
+//! Outbound mail, from the queue to the remote server's reply (DESIGN D28). `docs/developer/outbound.md` has the states.
 //!
 //! | file | job |
 //! |---|---|
-//! | `dispatcher` | the node's worker: it runs a shift for each group |
-//! | `shift`, `claims` | claims rows of one group, renews the claims, and settles them |
+//! | `dispatcher` | the node's worker: it runs a queue runner for each group |
+//! | `shift`, `claims` | the queue runner: claims rows of one group, renews the claims, and settles them |
 //! | `roster`, `fitness` | which node claims what, and from which addresses it may send |
-//! | `errand`, `notice` | one claimed row: the notices that it owes, and the attempt |
-//! | `content` | the bytes of its message, in the form that the next server takes |
-//! | `post`, `parcel`, `courier` | the way to the far side |
+//! | `errand`, `notice` | the task for one claimed row: its pending DSNs, and the delivery attempt |
+//! | `content` | the bytes of the message, in the form that the next server accepts |
+//! | `post`, `parcel`, `courier` | the SMTP client and the interface to it |
 //!
 //! Must not know: how mail came in, and how a queue is stored.
 

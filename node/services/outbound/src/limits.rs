@@ -1,4 +1,4 @@
-//! Every bound of the worker of the outbound queues, in one place, with the relations between them proved.
+//! Limits of the outbound queue worker, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -11,43 +11,45 @@ pub const CLAIMED_RECIPIENTS_MAX: usize = 20_000;
 /// Recipients that one entry claims.
 pub const RECIPIENTS_PER_CLAIM: u32 = 256;
 
-/// How long a node uses a claim, from before it asked for it. The rest of the claim covers leaders whose clocks differ.
+/// How long a node uses a claim, measured from before it requested it. The remainder allows for clock skew between leaders.
 pub const CLAIM_USED_FOR: Duration = Duration::from_millis(CLAIM_MS - 2 * CLOCK_OFF_MS);
 /// A node renews a claim when less than this is left of it.
 pub const RENEWED_WITH_LEFT: Duration = Duration::from_secs(30);
-/// How often a node looks for such claims.
+/// Interval between checks for claims that need renewal.
 pub const RENEW_EVERY: Duration = Duration::from_secs(5);
 
-/// Least time between two claims of a node in one group, and between two settlements. What comes meanwhile shares an entry.
+/// Minimum interval between two claims of a node in one group, and between two settlements. Work that arrives meanwhile is
+/// batched into one entry.
 pub const GATHER_FOR: Duration = Duration::from_millis(10);
 
 /// Milliseconds after which other nodes take the due mail of a node that is dead, drained or removed.
 pub const TAKEN_OVER_AFTER_MS: u64 = 10_000;
-/// Milliseconds after which any node takes due mail that nobody claims, although its node seems well.
+/// Milliseconds after which any node takes unclaimed due mail, although the assigned node seems healthy.
 pub const STALLED_AFTER_MS: u64 = 300_000;
 /// Milliseconds for which a drained node leaves due mail to the others.
 pub const DRAINED_WAITS_MS: u64 = 2 * TAKEN_OVER_AFTER_MS;
 
-/// Pause before a worker asks a group again that has failed, or in which nothing was due after all.
+/// Retry delay after a group has failed, or after a claim found nothing due.
 pub const ASKED_AGAIN_AFTER: Duration = Duration::from_millis(500);
-/// Time after an outage of a group in which nodes report what they have sent meanwhile. Only then others claim that mail.
+/// Grace period after an outage of a group, in which nodes report what they sent meanwhile. Only then do other nodes claim that
+/// mail.
 pub const SETTLED_FIRST_FOR: Duration = Duration::from_secs(2);
-/// Longest sleep of a worker while mail waits. The time of day may have jumped.
+/// Longest sleep of a worker while mail waits, in case the wall clock jumps.
 pub const SLEEP_MAX: Duration = Duration::from_secs(60);
 
 /// How often a node looks which groups there are, and which nodes can send.
 pub const ROSTER_EVERY: Duration = Duration::from_secs(1);
-/// Time after its start in which a sender claims nothing unless an address has passed its check.
+/// Time after startup in which a sender node claims nothing unless an address has passed its check.
 pub const FIRST_CHECK_AWAITED: Duration = Duration::from_secs(30);
 /// How often a node counts the outbound queues that it leads.
 pub const COUNTED_EVERY: Duration = Duration::from_secs(5);
 
-/// Notices that a node writes at a time. Each may hold the message that it returns.
+/// DSNs that a node writes concurrently. Each may hold the returned message in memory.
 pub const NOTICES_AT_ONCE: usize = 32;
 
 /// Time that a stopping node waits for the replies to messages that it has sent.
 pub const REPLIES_END_WITHIN: Duration = Duration::from_secs(2);
-/// Time in which it also settles its claims, and gives the others back.
+/// Time that a stopping node has in total to also settle its claims and release the others.
 pub const CLAIMS_END_WITHIN: Duration = Duration::from_secs(4);
 
 const _: () = assert!(OUTBOUND_ROW_RECIPIENTS_MAX <= RECIPIENTS_PER_CLAIM as usize);

@@ -1,13 +1,13 @@
-//! The notices that a row of the outbound queue owes (RFC 3461, RFC 3464): who gets which, and what it says.
+//! The pending DSNs of an outbound queue row (RFC 3461, RFC 3464): their recipients and their content.
 //!
-//! | the sender | hears of | else |
+//! | the sender | gets DSNs for | if the sender cannot be notified |
 //! |---|---|---|
-//! | has logged in, may relay, or is of a domain that SPF or DKIM confirms | all that was asked for | the postmaster hears of failures, one a day |
-//! | is any other stranger, and may be forged | failures, one a day, and only in an account here | the same |
+//! | has logged in, may relay, or is of a domain that SPF or DKIM confirms | everything requested | the postmaster gets failures, one a day |
+//! | is any other unauthenticated client, and may be forged | failures, one a day, and only in a local account | the same |
 //! | is `<>` | nothing | |
 //!
-//! Forwarded mail that has failed without a bounce to its sender, and of which no mailbox has a copy, is kept as undeliverable
-//! before its notice counts as placed.
+//! Failed forwarded mail that is not bounced to its sender and has no copy in a mailbox is retained as undeliverable before its
+//! DSN counts as sent.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,7 @@ use mailstore::record::{LocalCopy, NoticesTo, OutboundRecipient, Progress};
 use super::errand::Errand;
 use super::post::Post;
 
-/// Recipients of whom one notice tells the same.
+/// The kind of a DSN. Recipients of the same kind share one DSN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {
     Failed,
@@ -40,11 +40,12 @@ struct Addressee {
     readers: Readers,
     /// As the To field has it; empty for the postmaster.
     name: String,
-    /// Whether one notice stands for all that the originator has queued on a day. Strangers could flood a mailbox otherwise.
+    /// Whether one DSN covers everything that the originator queued on one day. Otherwise unauthenticated clients could flood a
+    /// mailbox.
     is_daily: bool,
 }
 
-/// One notice that a row owes.
+/// One pending DSN of a row.
 #[derive(Clone, Copy)]
 struct Owed {
     number: u32,
@@ -56,7 +57,7 @@ impl Owed {
         to.owed == Some(self.number) && Kind::of(to.progress) == self.kind
     }
 
-    /// A failure is also owed where the sender wants no bounce, if the message has to be kept.
+    /// A failure is also pending when the sender wants no bounce, if the message must be retained.
     fn reports(self, to: &OutboundRecipient) -> bool {
         self.concerns(to) && (self.kind != Kind::Failed || to.dsn.wanted().failure)
     }
@@ -81,7 +82,7 @@ impl Kind {
 }
 
 impl<P: Post> Errand<P> {
-    /// Places the notices that the row owes. Returns the numbers of those that need no further try.
+    /// Sends the row's pending DSNs. Returns the numbers of those that need no retry.
     pub(super) async fn tell(&self) -> Vec<u32> {
         let _desk = self.office.desks.acquire().await;
         let recipients = self.entry.row.recipients.iter();
@@ -91,7 +92,7 @@ impl<P: Post> Errand<P> {
         let mut told: BTreeSet<_> = owed.iter().map(|(number, _)| *number).collect();
         for (number, kind) in owed {
             if let Err(error) = self.tell_one(Owed { number, kind }).await {
-                tracing::warn!(id = %self.entry.name.delivery, %error, "a sender cannot be told yet");
+                tracing::warn!(id = %self.entry.name.delivery, %error, "failed to queue the DSN, will retry");
                 told.remove(&number);
             }
         }
@@ -104,7 +105,7 @@ impl<P: Post> Errand<P> {
             true => self.addressee(kind).await?,
             false => None,
         };
-        // The one notice of a day is no bounce of this message.
+        // The daily DSN does not count as a bounce of this message.
         let is_bounced = |to: &OutboundRecipient| owed.reports(to) && addressee.as_ref().is_some_and(|to| !to.is_daily);
         let is_kept = self.keep(self.lost(|to| owed.concerns(to) && !is_bounced(to))).await?;
         let bounced = self.lost(is_bounced);
@@ -133,7 +134,7 @@ impl<P: Post> Errand<P> {
         (!places.is_empty()).then_some(SomeRecipients { name, places })
     }
 
-    /// Keeps the message for these recipients, unless the policy keeps nothing. Returns whether it is kept.
+    /// Retains the message for these recipients, unless the policy disables retention. Returns whether it is retained.
     async fn keep(&self, lost: Option<SomeRecipients>) -> Result<bool, Untold> {
         let Some(lost) = lost else { return Ok(false) };
         if Retention::of(&self.office.notifier.directory.policy(Read::Fresh).await?).days == 0 {
@@ -221,7 +222,7 @@ impl<P: Post> Errand<P> {
         };
         match read.await {
             Ok(beginning) => Ok(notice.message(&beginning)),
-            // No copy of it is whole: that is why it was not sent.
+            // Every copy is damaged, which is why the message was not sent.
             Err(StoreError::Damaged(_)) => Ok(notice.message(&[])),
             Err(error) => Err(error),
         }

@@ -1,4 +1,4 @@
-//! What the queue hands to the courier, and what it gets back.
+//! The types that the queue passes to the SMTP client, and the results that it gets back.
 //!
 //! Must not know: how rows are stored, and how SMTP is spoken.
 
@@ -29,17 +29,17 @@ pub struct Parcel {
     /// Bytes of its content, for the parameter SIZE.
     pub bytes: u64,
     pub(crate) content: Arc<dyn Content>,
-    /// When the claim ends. Renewals move it, also backwards. Nothing that completes a message is written after it.
+    /// When the claim expires. Renewals move this time, also backwards. Nothing that completes a message is written after it.
     pub(crate) claim: watch::Receiver<Instant>,
 }
 
 /// The bytes of a message.
 pub(crate) trait Content: Send + Sync {
-    /// Streams the prefix, then the body. The courier calls it when it has a connection, and again for each further host.
+    /// Streams the prefix, then the body. The SMTP client calls this once it has a connection, and again for each further host.
     fn open(&self, form: Form) -> BoxStream<'static, io::Result<Bytes>>;
 }
 
-/// What the next server takes. The default is everything.
+/// The form of the message that the next server accepts. The default accepts everything.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Form {
     /// Which of our signatures it gets.
@@ -48,20 +48,21 @@ pub(crate) struct Form {
     pub(crate) is_seven_bit: bool,
 }
 
-/// What became of one recipient.
+/// The result for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Attempt {
     pub verdict: Verdict,
     pub status: StatusCode,
     /// One line without control characters, of at most [`smtp_wire::limits::REPLY_KEPT_BYTES_MAX`] bytes.
     pub words: String,
-    /// Whether `words` are the far side's reply with its code, as in `550 5.1.1 no such user`. Otherwise they are ours.
+    /// Whether `words` is the remote server's reply with its code, as in `550 5.1.1 no such user`. Otherwise it is locally
+    /// generated.
     pub(crate) is_reply: bool,
     /// The last host that was tried.
     pub(crate) remote: Option<Remote>,
 }
 
-/// The far side of an attempt.
+/// The remote host of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Remote {
     /// The MX host or smarthost.
@@ -83,7 +84,8 @@ pub(crate) enum Protection {
     Dane,
 }
 
-/// The courier did not try: too many parcels wait for the same host, or the claim has ended. That is no attempt.
+/// The SMTP client did not try: too many messages wait for the same host, or the claim has expired. This does not count as an
+/// attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotTried {
     pub(crate) retry_after: Duration,

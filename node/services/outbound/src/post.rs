@@ -1,4 +1,4 @@
-//! What the worker of the outbound queues needs of the world around it: the courier, the other nodes, the time of day.
+//! The dependencies of the outbound queue worker: the SMTP client, the other nodes, and the wall clock.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use super::limits::FIRST_CHECK_AWAITED;
 use super::parcel::{Attempt, NotTried, Parcel};
 use super::roster::Roster;
 
-/// See the module.
+/// The environment of the outbound queue worker. Tests replace it.
 pub(super) trait Post: Send + Sync + 'static {
     /// See [`Courier::send`].
     fn send(&self, parcel: Parcel) -> impl Future<Output = Result<Vec<Attempt>, NotTried>> + Send;
@@ -26,17 +26,17 @@ pub(super) trait Post: Send + Sync + 'static {
     /// `None` until this node knows whether it can send.
     fn roster(&self) -> impl Future<Output = Option<Roster>> + Send;
 
-    /// Milliseconds since 1970. They say when to ask a group; log time decides what is due.
+    /// Milliseconds since 1970. This only decides when to ask a group; log time decides what is due.
     fn now_ms(&self) -> u64;
 }
 
-/// That of a real node.
+/// The environment of a real node.
 pub(super) struct NodePost {
     local: Arc<NodeContext>,
     fitness: Fitness,
     directory: Directory,
     courier: Courier,
-    /// The nodes that are not drained, and the position of the directory that says so. The topology is large.
+    /// The undrained nodes, cached with the directory position at which they were read, because the topology is large.
     undrained: Mutex<(Option<Token>, BTreeSet<NodeId>)>,
 }
 

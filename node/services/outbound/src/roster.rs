@@ -1,4 +1,4 @@
-//! Which node claims from which lane, and when. No I/O, no clock.
+//! Decides which node claims from which lane (a sub-queue of a group), and when. No I/O, no clock.
 //!
 //! Invariant: every lane becomes due for every node in the end, so no mail waits for one node for ever.
 

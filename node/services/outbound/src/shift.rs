@@ -1,10 +1,10 @@
-//! The work of this node on the outbound queue of one group. Three loops run side by side: one claims, one renews, one settles.
-//! Each claimed row is an [`Errand`] in a task of its own.
+//! This node's runner for the outbound queue of one group. Three loops run concurrently: one claims, one renews, one settles.
+//! Each claimed row runs as a separate [`Errand`].
 //!
 //! Invariants
-//! - Each loop has one entry under way at most. What comes meanwhile shares the next one.
-//! - A result is kept until the group has taken it.
-//! - The node gives its claims back only while no errand runs.
+//! - Each loop has at most one entry in flight. Work that arrives meanwhile is batched into the next entry.
+//! - A result is retained until the group has accepted it.
+//! - The node releases its claims only while no send task runs.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -30,10 +30,10 @@ use super::limits::{
 use super::post::Post;
 use super::roster::{Roster, Turn};
 
-/// What came of a claim.
+/// The result of a claim.
 type Outcome = (Settlement, Held);
 
-/// See the module.
+/// Claims, renews and settles the rows of one group's outbound queue.
 pub(super) struct Shift<P> {
     office: Arc<Office<P>>,
     queue: OutboundQueue,
@@ -41,7 +41,7 @@ pub(super) struct Shift<P> {
     has_claimed: AtomicBool,
 }
 
-/// The errands that run, and where they put their outcomes. The places of the office bound both.
+/// The running send tasks, and the channel for their outcomes. The shared semaphore limits both.
 struct Errands {
     tasks: JoinSet<()>,
     outcomes: mpsc::UnboundedSender<Outcome>,
@@ -79,7 +79,7 @@ impl<P: Post> Shift<P> {
         if self.has_claimed.load(Ordering::Relaxed)
             && let Err(error) = self.queue.give_back(own).await
         {
-            self.note(&error, "claims are left to end by themselves");
+            self.note(&error, "failed to release the claims, they will expire");
         }
     }
 
@@ -87,7 +87,7 @@ impl<P: Post> Shift<P> {
         let mut feed = self.insist(|| self.begin(roster)).await;
         loop {
             if let Err(error) = self.take_turn(roster, &mut feed, errands).await {
-                self.note(&error, "nothing is claimed until the group is back");
+                self.note(&error, "failed to claim, waiting for the group");
                 self.insist(|| self.queue.catch_up()).await;
                 sleep(SETTLED_FIRST_FOR).await;
                 feed = self.insist(|| self.queue.follow()).await;
@@ -95,7 +95,7 @@ impl<P: Post> Shift<P> {
         }
     }
 
-    /// Claims of this node that are there at the start are those of a process that has ended.
+    /// Releases any claims that this node holds at startup: they belong to a previous process.
     async fn begin(&self, roster: &watch::Receiver<Roster>) -> Result<OutboundFeed, StoreError> {
         let (feed, own) = (self.queue.follow().await?, roster.borrow().own);
         if feed.summary().lane(Lane::ClaimedBy(own)).is_some() {
@@ -129,7 +129,7 @@ impl<P: Post> Shift<P> {
         Ok(())
     }
 
-    /// The next turn of this node, and the time until then.
+    /// Returns this node's next claim, and the time until it is due.
     fn next_turn(&self, roster: &Roster, feed: &OutboundFeed) -> Option<(Turn, Duration)> {
         let turn = roster.next_turn(feed.summary())?;
         // A new message is due at once, also where the clock is behind the leader's.
@@ -198,7 +198,7 @@ impl<P: Post> Shift<P> {
         loop {
             sleep(RENEW_EVERY).await;
             if let Err(error) = self.renew().await {
-                self.note(&error, "claims are not renewed");
+                self.note(&error, "failed to renew the claims");
             }
         }
     }
@@ -216,7 +216,7 @@ impl<P: Post> Shift<P> {
         Ok(())
     }
 
-    /// Returns when no errand is left, and all outcomes are committed.
+    /// Returns when no send task is left and all outcomes are committed.
     async fn keep_settling(&self, mut outcomes: mpsc::UnboundedReceiver<Outcome>) {
         let mut waiting = VecDeque::new();
         loop {
@@ -234,12 +234,12 @@ impl<P: Post> Shift<P> {
         }
     }
 
-    /// Asks until the group answers.
+    /// Retries until the group answers.
     async fn insist<T, F: Future<Output = Result<T, StoreError>>>(&self, ask: impl Fn() -> F) -> T {
         loop {
             match ask().await {
                 Ok(answer) => return answer,
-                Err(error) => self.note(&error, "the group is asked again"),
+                Err(error) => self.note(&error, "request to the group failed, will retry"),
             }
             sleep(ASKED_AGAIN_AFTER).await;
         }

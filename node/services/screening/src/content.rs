@@ -1,8 +1,9 @@
-//! The octets of a message as they were received, for steps that read them again and again.
+//! The octets of a message as received, for screening steps that read them repeatedly.
 //!
 //! Invariants
-//! - The first [`FRONT_BYTES`] are in memory. The rest is in a file without a name, which ends with its last reader or with the process.
-//! - That file never takes the last [`SPOOL_ROOM_BYTES_MIN`] of its file system: the node keeps its own state there.
+//! - The first [`FRONT_BYTES`] are in memory. The rest is in an unnamed temporary file, which disappears with its last reader or
+//!   with the process.
+//! - That file never uses the last [`SPOOL_ROOM_BYTES_MIN`] of its file system, because the node stores its own state there.
 
 use std::fs::File;
 use std::io::{self, Write};
@@ -18,7 +19,7 @@ use tokio::task::spawn_blocking;
 
 use super::limits::{FRONT_BYTES, SPOOL_CHUNK_BYTES, SPOOL_ROOM_BYTES_MIN};
 
-/// A message that is whole. Cheap to clone.
+/// A complete message. Cheap to clone.
 #[derive(Clone)]
 pub struct Content {
     front: Bytes,
@@ -112,7 +113,7 @@ impl ContentWriter {
         }
     }
 
-    /// Takes the next bytes. After a fault it drops them, and [`Self::finish`] tells of it. Not cancel safe.
+    /// Appends bytes. After an error it discards them, and [`Self::finish`] returns the error. Not cancel safe.
     pub async fn push(&mut self, bytes: &[u8]) {
         self.size += bytes.len() as u64;
         if self.dir.is_none() && self.header_bytes.is_some() {
@@ -139,7 +140,7 @@ impl ContentWriter {
         }
     }
 
-    /// What it holds now.
+    /// Returns the current memory and disk usage.
     pub fn footprint(&self) -> Footprint {
         Footprint {
             memory_bytes: (self.front.len() + self.waiting.len()) as u64,
@@ -147,7 +148,7 @@ impl ContentWriter {
         }
     }
 
-    /// The message is whole.
+    /// Completes the message.
     ///
     /// # Errors
     /// When its file could not be written.

@@ -1,4 +1,4 @@
-//! What one step of screening says of a message.
+//! The result of one screening step for a message.
 
 use std::collections::BTreeSet;
 
@@ -6,10 +6,10 @@ use mail_model::AccountId;
 
 use super::limits::{FIELD_LINE_BYTES, FIELD_TEXT_BYTES_MAX};
 
-/// See the module.
+/// The action that one screening step requests, with its reason and scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// Who says it, such as the name of a filter.
+    /// The name of the step, such as the name of a filter.
     pub step: String,
     pub action: Action,
     pub ground: Ground,
@@ -20,7 +20,7 @@ pub struct Finding {
     pub scope: Scope,
 }
 
-/// What a step wants done. Of two actions the later one counts, unless [`Action::Allow`] overrides it.
+/// The action that a step requests. Of two actions the later variant wins, unless [`Action::Allow`] overrides it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Action {
     /// Overrides all findings except those about viruses.
@@ -50,7 +50,7 @@ pub enum Ground {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Scope {
     All,
-    /// By their places in the envelope.
+    /// The recipients at these indexes in the envelope.
     Only(BTreeSet<usize>),
 }
 

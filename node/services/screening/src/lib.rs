@@ -1,4 +1,5 @@
-//! Screens mail from strangers: each step says what it finds, and a verdict for each recipient follows from that (DESIGN D29).
+//! Screens mail from unauthenticated clients. Each step reports findings, which determine a verdict for each recipient (DESIGN
+//! D29).
 //!
 //! | step | what it asks |
 //! |---|---|
@@ -6,11 +7,11 @@
 //! | `lists` | the allow and deny rules of the recipient and of the site, and subscribed lists |
 //! | `filters` | rspamd, spamd and clamd |
 //!
-//! `learning` tells the filters what people move into Junk and out of it.
+//! `learning` trains the filters with the messages that users move into and out of Junk.
 //!
 //! Invariants
 //! - Nothing is screened before [`Level::SCREENING`]. Without `[inbound]` no step asks another machine.
-//! - Each step ends within its own time. A step that cannot answer says so in a finding, whose action is its policy.
+//! - Each step has its own timeout. A step that cannot answer reports a finding with the action that its policy specifies.
 //! - No verdict drops a message: it is refused while its sender is connected, or stored.
 //!
 //! Must not know: protocols of mail, transactions, and how a message is stored.
@@ -50,20 +51,20 @@ pub use self::verdict::{Fate, JUNK_FIELD, Verdict, verdicts};
 pub struct Envelope {
     /// The id of the transaction.
     pub id: String,
-    /// Who hands it over; `None` over a unix socket.
+    /// The client's address; `None` over a unix socket.
     pub client: Option<IpAddr>,
     /// Whether the client is the sender's own host: no relay or host of the site, and not over LMTP.
     pub is_direct: bool,
     /// The name that the DNS confirms for the client: see [`Pending::client_name`]. Only the filters get it.
     pub client_name: Option<Domain>,
-    /// What the client calls itself.
+    /// The client's HELO name.
     pub hello: Option<String>,
     pub sender: ReversePath,
     /// One for each account and each address elsewhere that gets the message. Empty until the message is whole.
     pub recipients: Vec<Recipient>,
     /// Our Received field. Only the filters get it.
     pub received: String,
-    /// Whether an administrator only asks what would happen. Nothing is counted then.
+    /// Whether this is an administrator's dry run, which updates no counters.
     pub is_trial: bool,
 }
 
@@ -114,7 +115,7 @@ struct Steps {
     config: Option<InboundConfig>,
     /// Where large messages wait while they are screened.
     spool_dir: PathBuf,
-    /// The directory has said that the level is reached. A level never falls.
+    /// Caches that the directory has reached the level. A level never decreases.
     has_level: AtomicBool,
     /// `None` without `[inbound]`.
     senders: Option<Senders>,
@@ -156,7 +157,8 @@ impl Screening {
         self.0.config.is_some() || !self.0.lists.is_idle()
     }
 
-    /// What an administrator has to look at, besides the hosts of filters. `level` is the one that the cluster may use.
+    /// Returns the problems that need an administrator, except those of filter hosts. `level` is the one that the cluster may
+    /// use.
     pub fn troubles(&self, node: &str, level: Option<Level>) -> Vec<String> {
         let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
         let mut troubles =
@@ -181,12 +183,12 @@ impl Screening {
         config.is_some_and(|config| config.trusted_relays.contains(client))
     }
 
-    /// Takes what the steps read of a message. Without `[inbound]` that is its header.
+    /// Returns a writer that captures the part of a message that the steps read. Without `[inbound]` that is the header.
     pub fn content_writer(&self) -> ContentWriter {
         ContentWriter::new(self.0.config.as_ref().map(|_| self.0.spool_dir.clone()))
     }
 
-    /// What removes foreign results that bear our name from a message. `None` if we write no results.
+    /// Returns the filter that removes forged Authentication-Results with our name. `None` if we write no results.
     pub fn forgeries(&self) -> Option<Forgeries> {
         self.0.senders.as_ref().map(Senders::forgeries)
     }
@@ -197,8 +199,8 @@ impl Screening {
         senders.map(|senders| senders.begin(envelope)).unwrap_or_default()
     }
 
-    /// What all steps find in a message that is whole. `pending` is what [`Self::begin`] gave for it. `received` is our
-    /// Received field, still without the name of the client.
+    /// Runs all steps on a complete message. `pending` comes from [`Self::begin`]. `received` is our Received field, still
+    /// without the client's name.
     pub async fn judge(
         &self,
         directory: &Directory,

@@ -1,4 +1,4 @@
-//! Every bound of screening as a whole and of its filters, with the relations between them proved.
+//! Limits of screening and its filters, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -20,9 +20,9 @@ pub const FIELD_TEXT_BYTES_MAX: usize = 700;
 /// Such a field is folded into lines of so many bytes.
 pub const FIELD_LINE_BYTES: usize = 78;
 
-/// Messages that one node has at one filter at a time. Further ones wait, within the filter's time.
+/// Concurrent requests from one node to one filter. Further messages wait, within the filter's timeout.
 pub const FILTERED_AT_ONCE: usize = 128;
-/// Recipients that rspamd is told of. It refuses a request with a very large head.
+/// Recipients that are passed to rspamd. It refuses a request with very large headers.
 pub const FILTER_RECIPIENTS_MAX: usize = 100;
 /// Most bytes of a filter's answer.
 pub const FILTER_ANSWER_BYTES_MAX: usize = 1 << 20;

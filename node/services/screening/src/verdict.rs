@@ -1,4 +1,4 @@
-//! From findings to what becomes of a message for each recipient. Pure.
+//! Turns findings into a verdict for each recipient. Pure.
 //!
 //! Invariants
 //! - Recipients who share one answer are refused only if the findings refuse each of them. If not, those get the message in Junk.
@@ -12,10 +12,10 @@ use mail_model::AccountId;
 use super::limits::FIELDS_BYTES_MAX;
 use super::{Action, Finding, Ground, field};
 
-/// Marks Junk for mail programs, and for other sites.
+/// Marks Junk for mail clients and for other sites.
 pub const JUNK_FIELD: &str = "X-Spam-Flag: YES\r\n";
 
-/// What becomes of a message for one recipient.
+/// The screening result for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
     pub fate: Fate,
@@ -48,7 +48,7 @@ impl Fate {
     }
 }
 
-/// The verdicts for the recipients at these places of the envelope, who share one answer.
+/// Returns the verdicts for the recipients at these indexes of the envelope, who share one reply.
 pub fn verdicts(findings: &[Finding], recipients: Range<usize>) -> Vec<Verdict> {
     let is_refused = |at| counting(findings, at).any(|finding| finding.action == Action::Refuse);
     let may_refuse = recipients.clone().all(is_refused);
@@ -63,7 +63,7 @@ fn applying(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Fin
     findings.iter().filter(move |finding| finding.scope.has(recipient))
 }
 
-/// The findings for a recipient that want something, and that nothing overrides.
+/// The findings for a recipient that request an action and are not overridden.
 fn counting(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
     let is_allowed = applying(findings, recipient).any(|finding| finding.action == Action::Allow);
     applying(findings, recipient).filter(move |finding| match finding.action {

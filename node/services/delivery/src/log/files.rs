@@ -1,8 +1,8 @@
-//! The files of the log, one for each day: how large they may grow, and when they go.
+//! The log files, one per day: their size limit and expiry.
 //!
 //! Invariants
 //! - Only files that are named as days of the log are ever removed, the oldest first.
-//! - Refusals, which anybody can cause, take a small part of the room each day.
+//! - Refusals, which anybody can cause, may use only a small share of the space each day.
 //! - A wrong clock costs one file when it jumps, and one for each day that it stays wrong.
 
 use std::path::{Path, PathBuf};
@@ -14,10 +14,10 @@ use nix::sys::statvfs::statvfs;
 
 use super::limits::{DISK_PARTS, EXPIRED_EVERY, EXPIRED_FIRST_AFTER, FREE_BYTES_MIN, REFUSAL_PARTS};
 
-/// Behind the day in the name of a file.
+/// The suffix after the date in a file name.
 const SUFFIX: &str = ".jsonl";
 
-/// See the module.
+/// The log files and their space accounting.
 pub(super) struct Files {
     pub(super) dir: PathBuf,
     days: u32,
@@ -25,7 +25,7 @@ pub(super) struct Files {
     bytes_max: u64,
     /// The bytes of refusals that this process has written on one day.
     refusals: (Date, u64),
-    /// When the next file may go because of its date alone.
+    /// The earliest time at which the next file may be removed for its age alone.
     next_expiry: Instant,
 }
 
@@ -47,7 +47,7 @@ impl Files {
         self.dir.join(format!("{day}{SUFFIX}"))
     }
 
-    /// Removes what is too old, and looks how much room there is.
+    /// Removes expired files and measures the available space.
     pub(super) fn tend(&mut self, today: Date, now: Instant) {
         self.expire(today, now);
         self.measure();
@@ -62,7 +62,7 @@ impl Files {
         }
     }
 
-    /// Takes the room for a line, from older days if necessary. Returns false if there is none.
+    /// Reserves space for a line, removing older days if necessary. Returns false if there is none.
     pub(super) fn take(&mut self, day: Date, bytes: u64, is_refusal: bool) -> bool {
         if is_refusal {
             let before = if self.refusals.0 == day { self.refusals.1 } else { 0 };
@@ -81,8 +81,8 @@ impl Files {
         true
     }
 
-    /// Removes the days before the last `days` of them, `today` counted. The number of files does not depend on the clock. Their
-    /// age does, so that removes one file at a time.
+    /// Removes all but the last `days` days, including `today`. The file count does not depend on the clock. A file's age does,
+    /// so expiry by age removes only one file at a time.
     pub(super) fn expire(&mut self, today: Date, now: Instant) {
         let older = self.before(today);
         let (surplus, kept) = older.split_at(older.len().saturating_sub(self.days as usize - 1));
@@ -106,7 +106,7 @@ impl Files {
     fn remove(&mut self, path: &Path) -> bool {
         let bytes = size(path);
         if let Err(error) = fs::remove_file(path) {
-            tracing::warn!(path = %path.display(), %error, "an old delivery log cannot be removed");
+            tracing::warn!(path = %path.display(), %error, "failed to remove an old delivery log file");
             return false;
         }
         self.bytes = self.bytes.saturating_sub(bytes);

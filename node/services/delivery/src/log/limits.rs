@@ -1,4 +1,4 @@
-//! Every bound of the delivery log, in one place, with the relations between them proved.
+//! Limits of the delivery log, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -9,8 +9,7 @@ pub const RECORDS_QUEUED_MAX: usize = 8_192;
 /// Records that are written with one system call.
 pub const RECORDS_PER_WRITE: usize = 256;
 
-/// How long the writer lets records gather once it has written all there were, so that who puts one down seldom has to
-/// wake it.
+/// How long the writer batches records after it has emptied the queue, so that producers rarely need to wake it.
 pub const GATHER: Duration = Duration::from_millis(20);
 
 /// Longest name or address in a record, in bytes; what is longer is cut.
@@ -34,23 +33,23 @@ pub const SEARCH_TIME_MAX: Duration = Duration::from_secs(20);
 /// How long a search waits for the names of accounts and mailboxes; then it shows their numbers.
 pub const NAMES_WITHIN: Duration = Duration::from_secs(2);
 
-/// How often the writer looks for old days and for room, and writes the refusals that it has folded.
+/// Interval at which the writer expires old days, measures free space, and writes the collapsed refusals.
 pub const TENDED_EVERY: Duration = Duration::from_secs(60);
 /// How long after its start a node removes no file because of its date. Clocks are often wrong at a start.
 pub const EXPIRED_FIRST_AFTER: Duration = Duration::from_secs(3_600);
-/// The least time between two files that go because of their dates.
+/// Minimum interval between two removals of files for their age.
 pub const EXPIRED_EVERY: Duration = Duration::from_secs(23 * 3_600);
 
-/// The log takes at most one of so many parts of its file system.
+/// The log uses at most 1/N of its file system.
 pub const DISK_PARTS: u64 = 10;
 /// The log stops growing when its file system has only so many bytes free.
 pub const FREE_BYTES_MIN: u64 = 256 << 20;
-/// The refusals of one day take at most one of so many parts of the log: less than half of it in a month.
+/// The refusals of one day use at most 1/N of the log: less than half of it in a month.
 pub const REFUSAL_PARTS: u64 = 64;
-/// Different refusals that are remembered in order to fold their repetitions.
+/// Distinct refusals that are remembered to collapse their repetitions.
 pub const REPEATS_MAX: usize = 1_024;
 
-/// How long somebody waits for the writer to have written.
+/// Timeout for a flush of the writer.
 pub const FLUSH_WITHIN: Duration = Duration::from_secs(2);
 
 const _: () = assert!(RECORDS_PER_WRITE < RECORDS_QUEUED_MAX);

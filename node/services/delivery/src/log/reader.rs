@@ -14,7 +14,7 @@ use super::files::days_in;
 use super::limits::{LINE_BYTES_MAX, READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX};
 use super::record::{DeliveryRecord, LoggedOutcome};
 
-/// What is looked for.
+/// A search query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Query {
     text: String,
@@ -22,7 +22,7 @@ pub struct Query {
     limit: usize,
 }
 
-/// What was found.
+/// The result of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
     /// Newest first.
@@ -32,9 +32,8 @@ pub struct Found {
 }
 
 impl Query {
-    /// The records of which the id or the Message-ID is `text`, or of which sender or recipient contains it, in any
-    /// spelling of case; angle brackets around it do not count. At most `limit` of them, and never more than
-    /// [`RECORDS_FOUND_MAX`].
+    /// Matches records whose id or Message-ID is `text`, or whose sender or recipient contains it, ignoring case and surrounding
+    /// angle brackets. Returns at most `limit` records, and never more than [`RECORDS_FOUND_MAX`].
     #[must_use]
     pub fn new(text: &str, limit: usize) -> Self {
         let text = text.trim();
@@ -68,7 +67,7 @@ impl Query {
     }
 }
 
-/// Whether `text` contains `part`, ASCII in any spelling of case.
+/// Whether `text` contains `part`, ignoring ASCII case.
 fn contains(text: &str, part: &str) -> bool {
     let (text, part) = (text.as_bytes(), part.as_bytes());
     part.is_empty() || text.windows(part.len()).any(|window| window.eq_ignore_ascii_case(part))
@@ -86,7 +85,7 @@ pub(super) fn search(dir: &Path, query: &Query) -> io::Result<Found> {
             match File::open(&path).and_then(|file| search_day(file, query, deadline, &mut found.records)) {
                 Ok(is_more_wanted) => is_more_wanted,
                 Err(error) => {
-                    tracing::warn!(path = %path.display(), %error, "a delivery log cannot be read");
+                    tracing::warn!(path = %path.display(), %error, "failed to read a delivery log file");
                     found.is_whole = false;
                     true
                 }
@@ -99,14 +98,14 @@ pub(super) fn search(dir: &Path, query: &Query) -> io::Result<Found> {
     Ok(found)
 }
 
-/// Adds what fits of one day. Returns whether that may go on with the day before.
+/// Adds the matching records of one day. Returns whether the search should continue with the previous day.
 fn search_day(file: File, query: &Query, deadline: Instant, found: &mut Vec<DeliveryRecord>) -> io::Result<bool> {
     let mut lines = LinesFromEnd::new(file)?;
     while let Some(line) = lines.next()? {
         if found.len() >= query.limit || Instant::now() >= deadline {
             return Ok(false);
         }
-        // What is no record was cut off by a crash.
+        // A line that does not parse was truncated by a crash.
         let record = serde_json::from_slice(&line).ok();
         found.extend(record.filter(|record| query.fits(record)));
     }

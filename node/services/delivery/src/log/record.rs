@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::limits::{ACCOUNTS_PER_RECORD_MAX, MESSAGE_ID_BYTES_MAX, NAME_BYTES_MAX, TEXT_BYTES_MAX};
 
-/// What became of one recipient of one message.
+/// The outcome for one recipient of one message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeliveryRecord {
     /// When that was settled, in milliseconds since 1970, UTC.
@@ -23,7 +23,7 @@ pub struct DeliveryRecord {
     pub peer: String,
     /// Whether under TLS.
     pub tls: bool,
-    /// What the client called itself.
+    /// The client's HELO name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub helo: Option<String>,
     /// The reverse path without brackets; empty for `<>`.
@@ -41,7 +41,7 @@ pub struct DeliveryRecord {
     /// The verdict of screening, and what each step has found; absent if the message was not screened.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub screened: Option<String>,
-    /// What became of it.
+    /// The outcome.
     #[serde(flatten)]
     pub outcome: LoggedOutcome,
 }
@@ -74,7 +74,7 @@ pub enum LoggedOutcome {
     Queued {
         /// The address there.
         to: String,
-        /// Whether an allowance holds it.
+        /// Whether a rate limit holds it.
         held: bool,
         /// As in [`Self::Accepted`].
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -88,13 +88,13 @@ pub enum LoggedOutcome {
         attempt: u32,
         /// The enhanced code.
         enhanced: String,
-        /// The last reply of the far side, or our reason.
+        /// The remote server's last reply, or our reason.
         text: String,
         /// Name, address and protection of the last host that was tried.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         remote: Option<String>,
     },
-    /// A permanent no.
+    /// Refused permanently.
     Refused {
         /// The reply code, 5xx.
         code: u16,
@@ -104,7 +104,7 @@ pub enum LoggedOutcome {
         /// The text of the reply.
         text: String,
     },
-    /// Not now; the client keeps the message.
+    /// Refused temporarily; the client keeps the message.
     Deferred {
         /// The reply code, 4xx.
         code: u16,
@@ -120,7 +120,7 @@ pub enum LoggedOutcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum AttemptResult {
-    /// The far side has taken the message.
+    /// The remote server accepted the message.
     Sent,
     /// Another attempt follows.
     Deferred,
@@ -176,7 +176,7 @@ impl DeliveryRecord {
         }
     }
 
-    /// Cuts what clients can make as long as they like, so that a line stays within what is read.
+    /// Truncates client-controlled fields, so that a line stays within the reader's limit.
     pub(super) fn clip(&mut self) {
         for name in [
             &mut self.id,

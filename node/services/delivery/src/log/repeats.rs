@@ -1,4 +1,4 @@
-//! Folds repeated refusals of one recipient: the first one gets a line at once, and all others of that minute share one.
+//! Collapses repeated refusals of one recipient: the first gets a line at once, and all others in that minute share one.
 
 use std::collections::HashMap;
 use std::num::NonZeroU64;
@@ -50,7 +50,7 @@ impl Repeats {
     }
 }
 
-/// A message that came whole always has a line of its own: somebody may look for its Message-ID.
+/// A completely received message always gets its own line, because somebody may search for its Message-ID.
 fn key(record: &DeliveryRecord) -> Option<Key> {
     let (LoggedOutcome::Refused { text, .. } | LoggedOutcome::Deferred { text, .. }) = &record.outcome else {
         return None;

@@ -20,11 +20,11 @@ use super::limits::{GATHER, RECORDS_PER_WRITE, TENDED_EVERY};
 use super::record::DeliveryRecord;
 use super::repeats::{Line, Repeats};
 
-/// What the writer is asked.
+/// A command for the writer thread.
 pub(super) enum Order {
-    /// To write a record.
+    /// Write a record.
     Write(Box<DeliveryRecord>),
-    /// To say when everything before is written.
+    /// Signal when all earlier records are written.
     Flush(SyncSender<()>),
 }
 
@@ -79,7 +79,7 @@ impl Writer {
                 self.write_repeats();
             }
             for done in flushes.drain(..) {
-                // Who asked may have stopped waiting.
+                // The caller may have stopped waiting.
                 let _ = done.send(());
             }
             if taken < RECORDS_PER_WRITE && !is_asked {
@@ -102,9 +102,9 @@ impl Writer {
                 Err(error) => {
                     self.open = None;
                     count_lost(same_day.len() as u64);
-                    // Said once, until it works again: a full disk would fill the trace as well.
+                    // Warn only once until a write succeeds, so that a full disk does not flood the node's log.
                     if !std::mem::replace(&mut self.is_failing, true) {
-                        tracing::warn!(dir = %self.files.dir.display(), %error, "the delivery log cannot be written");
+                        tracing::warn!(dir = %self.files.dir.display(), %error, "failed to write the delivery log");
                     }
                 }
             }

@@ -1,4 +1,4 @@
-//! What follows from attempts at queued deliveries: they are done, put off, or given up.
+//! Attempts at queued deliveries. Each delivery is completed, deferred, or given up.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ type PutOff<'q> = Vec<(&'q QueuedDelivery, GroupId)>;
 /// Why attempts are made.
 #[derive(Clone, Copy)]
 pub(super) enum Occasion {
-    /// Their time has come.
+    /// The deliveries are due.
     Due { now_ms: u64 },
     /// An administrator asks for an extra attempt. It is never the last one.
     Asked,
@@ -36,7 +36,7 @@ pub(super) struct Attempts<'w, 'q> {
 }
 
 impl<'w, 'q> Attempts<'w, 'q> {
-    /// Groups of `out_of_reach` are not tried, and those that cannot be reached join them.
+    /// Groups in `out_of_reach` are skipped, and unreachable groups are added to it.
     pub(super) fn new(
         worker: &'w QueueWorker,
         queue: &'w GroupQueue,
@@ -62,7 +62,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
         let target = batch.target();
         let mut ready = Vec::with_capacity(batch.deliveries.len());
         for delivery in std::mem::take(&mut batch.deliveries) {
-            // Not to send a message again and again for nothing. At the end it is sent: the account may have it already.
+            // Avoid resending to a full mailbox. The last attempt always sends, because the account may already have the message.
             let row = delivery.row();
             let may_wait = batch.heeds_quota() && !is_last_attempt(row, self.occasion);
             match may_wait && self.is_full(row).await {
@@ -81,7 +81,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
                 }
             }
             Err(error) => {
-                tracing::debug!(source = %self.queue.group(), %target, %error, "queued deliveries are put off");
+                tracing::debug!(source = %self.queue.group(), %target, %error, "failed to deliver queued mail, deferred");
                 let why = match batch.heeds_quota() {
                     true => Undeliverable::Full,
                     false => Undeliverable::Expired,
@@ -123,14 +123,14 @@ impl<'w, 'q> Attempts<'w, 'q> {
             },
             Some(Rejection::OverQuota) => (row.group, Undeliverable::Full),
             _ => {
-                tracing::warn!(group = %row.group, %error, "a queued delivery is refused, and put off");
+                tracing::warn!(group = %row.group, %error, "the group refused a queued delivery, deferred");
                 (row.group, Undeliverable::Expired)
             }
         };
         self.try_again(delivery, group, why).await;
     }
 
-    /// Whether an account is known to have no room.
+    /// Whether an account is known to be over quota.
     async fn is_full(&mut self, row: &QueuedRow) -> bool {
         if self.out_of_reach.contains(&row.group) {
             return false;
@@ -148,7 +148,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
         quota.is_ok_and(|quota| !quota.fits(1))
     }
 
-    /// An attempt came to nothing: there is another one, in the group where the account is now, or it was the last.
+    /// Handles a failed attempt: defers the delivery to the account's current group, or gives up after the last attempt.
     async fn try_again(&mut self, delivery: &'q QueuedDelivery, group: GroupId, why: Undeliverable) {
         if is_last_attempt(delivery.row(), self.occasion) {
             self.give_up(delivery, why).await;
@@ -161,21 +161,21 @@ impl<'w, 'q> Attempts<'w, 'q> {
         self.end_as(delivery, Settled::Undeliverable(why)).await;
     }
 
-    /// A delivery stays until its notice is placed. Another attempt at one that is in its mailbox places nothing.
+    /// A delivery stays queued until its DSN is sent. Retrying one that is already in its mailbox stores no duplicate.
     async fn end_as(&mut self, delivery: &'q QueuedDelivery, how: Settled) {
         match Box::pin(self.worker.notify(self.queue, delivery, how)).await {
             Ok(()) => self.done.push((delivery, how)),
             Err(reason) => {
                 let row = delivery.row();
-                tracing::warn!(recipient = row.recipient, %reason, "a sender cannot be told yet");
+                tracing::warn!(recipient = row.recipient, %reason, "failed to queue the DSN, will retry");
                 self.put_off.push((delivery, row.group));
             }
         }
     }
 }
 
-/// Whether nothing comes after an attempt that is made now. Something does after the first one that follows a time in which nobody
-/// worked on the queue: all groups may have been away as long, and be about to return.
+/// Whether an attempt made now is the last. The first attempt after the queue was left unprocessed for a long time never is: all
+/// groups may have been down as long, and may be about to return.
 fn is_last_attempt(row: &QueuedRow, occasion: Occasion) -> bool {
     let Occasion::Due { now_ms } = occasion else {
         return false;
@@ -184,7 +184,7 @@ fn is_last_attempt(row: &QueuedRow, occasion: Occasion) -> bool {
     was_seen_to && row.queued_ms.saturating_add(QUEUED_MS) <= now_ms
 }
 
-/// Whether a group does not take anything now.
+/// Whether the error means that the group temporarily accepts nothing.
 fn is_for_now(error: &StoreError) -> bool {
     matches!(
         error,

@@ -25,7 +25,7 @@ struct Change<'w> {
     deadline: Instant,
     /// Groups that took no delivery. The pass waits for each only once.
     out_of_reach: BTreeSet<GroupId>,
-    /// Senders whose notice failed. The pass waits for each only once.
+    /// Senders whose DSN failed. The pass waits for each only once.
     untold: BTreeSet<String>,
     changed: QueueChanged,
 }

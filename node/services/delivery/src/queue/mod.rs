@@ -1,7 +1,7 @@
-//! The worker of the queues that this node leads (DESIGN M13): delivers what is due, puts off what cannot be delivered yet,
-//! and tells senders what cannot be delivered at all. `docs/developer/delivery.md` has the states.
+//! The worker for the delivery queues that this node leads (DESIGN M13). It delivers due messages, defers those that cannot be
+//! delivered yet, and bounces those that cannot be delivered at all. `docs/developer/delivery.md` has the states.
 //!
-//! Invariant: a delivery leaves the queue only after its message, or the notice about it, is committed where it belongs.
+//! Invariant: a delivery leaves the queue only after its message, or the DSN about it, is committed at its destination.
 //!
 //! Must not know: how a queue is stored.
 
@@ -30,7 +30,7 @@ use crate::DeliveryContext;
 use crate::log::{DeliveryLog, DeliveryRecord, LoggedOutcome};
 pub use change::listed;
 
-/// What the delivery log calls the way of a message that comes from the queue.
+/// The protocol name of queued deliveries in the delivery log.
 const PROTOCOL: &str = "queue";
 
 /// Why a delivery is given up.
@@ -40,7 +40,7 @@ enum Undeliverable {
     NoSuchAccount,
     /// Its group could not be reached for [`QUEUED_MS`](mailstore::limits::QUEUED_MS).
     Expired,
-    /// It had no room for so long.
+    /// The account was over quota for that long.
     Full,
     /// An administrator removed it.
     Removed,
@@ -51,11 +51,11 @@ enum Undeliverable {
 enum Settled {
     /// It is in the mailbox.
     Placed(Placed),
-    /// It is given up; its sender is told, unless the message was such a notice itself.
+    /// It is given up. Its sender gets a bounce, unless the message was itself a DSN.
     Undeliverable(Undeliverable),
 }
 
-/// Works the queues off until it is dropped.
+/// Processes the delivery queues until it is dropped.
 pub struct QueueWorker {
     store: Mailstore,
     directory: Directory,
@@ -84,7 +84,7 @@ impl Worker for QueueWorker {
 }
 
 impl QueueWorker {
-    /// For the groups that this node leads at each time.
+    /// Creates a worker for whichever groups this node currently leads.
     pub fn new(context: &DeliveryContext) -> Self {
         Self::over(
             Notifier::new(context),
@@ -106,11 +106,11 @@ impl QueueWorker {
         }
     }
 
-    /// One turn over all groups that this node leads.
+    /// Runs one round over all groups that this node leads.
     async fn turn(&self, now_ms: u64) {
         let work = |group| async move {
             if let Err(error) = self.work_off(group, now_ms).await {
-                tracing::debug!(%group, %error, "the queue is worked off later");
+                tracing::debug!(%group, %error, "failed to process the delivery queue, will retry");
             }
         };
         futures::stream::iter(self.queues.groups().into_iter().map(work))
@@ -125,10 +125,10 @@ impl QueueWorker {
         metrics::gauge!("holdfast_queue_deliveries").set(waiting as f64);
     }
 
-    /// Every delivery that is due leaves the queue or is put off.
+    /// Completes or defers every due delivery of a group.
     async fn work_off(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
         let mut queue = self.store.queue(group);
-        // A group out of reach is waited for once in a turn.
+        // Wait for an unreachable group only once per round.
         let mut out_of_reach = BTreeSet::new();
         for _ in 0..QUEUE_PAGES_PER_TURN {
             let page = queue.due(now_ms).await?;
@@ -155,7 +155,7 @@ impl QueueWorker {
         queue.complete(&done).await
     }
 
-    /// A delivery is about to leave the queue. Its line is there twice when something fails in between.
+    /// Logs a delivery that is about to leave the queue. A failure before its removal duplicates the line.
     fn record(&self, delivery: &QueuedDelivery, how: Settled) {
         let row = delivery.row();
         let (outcome, label) = match how {

@@ -1,4 +1,4 @@
-//! Notices about the end of queued mail: who is told, and what.
+//! DSNs for queued deliveries that have ended: their recipients and content.
 
 use mail_message::{Notice, NoticeAction, Reported, was_authenticated};
 use mail_model::{Mailbox, StatusCode};
@@ -22,7 +22,7 @@ pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
 }
 
 impl QueueWorker {
-    /// Sends the notice that is owed when a delivery ends so, if one is. Sent again, it is there once.
+    /// Sends the DSN for a delivery with this result, if one is due. Idempotent.
     pub(super) async fn notify(
         &self,
         queue: &GroupQueue,
@@ -67,7 +67,7 @@ impl QueueWorker {
             remark: remark(how, key == delivery.daily_key()),
         };
         let beginning = match queue.beginning_of(delivery, notice.wanted_bytes()).await {
-            // No copy of it is whole: that is why it was not delivered.
+            // Every copy is damaged, which is why the message was not delivered.
             Err(StoreError::Damaged(_)) => Vec::new(),
             beginning => beginning?,
         };
@@ -77,14 +77,15 @@ impl QueueWorker {
             .await
     }
 
-    /// The sender, or for a failure the postmaster where the sender cannot be told; and the key of the notice.
+    /// Returns the recipients and the key of the DSN. It goes to the sender, or for a failure to the postmaster if the sender
+    /// cannot be notified.
     async fn readers(&self, delivery: &QueuedDelivery, how: Settled) -> Result<Option<(Readers, DeliveryKey)>, Untold> {
         let row = delivery.row();
         let wanted = row.asked.clone().unwrap_or_default().recipient.wanted();
         let is_owed = match how {
             Settled::Placed(_) => wanted.success,
             Settled::Undeliverable(Undeliverable::Full | Undeliverable::Removed) => wanted.failure,
-            // Nobody is told of a notice, but the postmaster of a mailbox that stays full, and of a removal.
+            // A failed DSN causes no further DSN, except to the postmaster for a mailbox that stays full or for a removal.
             Settled::Undeliverable(_) => wanted.failure && !row.sender.is_empty(),
         };
         if !is_owed {
@@ -98,10 +99,10 @@ impl QueueWorker {
         }
         Ok(Some(match (readers, how) {
             (Some(readers), _) if matches!(sender, NoticesTo::Known(_)) => (readers, delivery.notice_key()),
-            // Anybody can name a sender, and notices pass the quota.
+            // Anybody can forge a sender, and DSNs bypass the quota.
             (Some(readers), _) => (readers, delivery.daily_key()),
             (None, Settled::Placed(_)) => return Ok(None),
-            // The postmaster hears of a mailbox, and not of each message.
+            // The postmaster gets one DSN per mailbox, not per message.
             (None, Settled::Undeliverable(Undeliverable::Full)) => {
                 (self.notifier.postmaster().await?, delivery.full_key())
             }

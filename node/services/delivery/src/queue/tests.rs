@@ -1,4 +1,5 @@
-//! The queue (DESIGN M13, D17): what one group cannot take now is taken once, however the steps fail or repeat.
+//! Tests of the queue (DESIGN M13, D17): a message that a group cannot take now is delivered once, however the steps fail or
+//! repeat.
 
 mod asked;
 mod change;
@@ -606,7 +607,7 @@ async fn m13_a_full_mailbox_gets_what_others_have_once_there_is_room_or_the_send
     assert_eq!((world.count(0).await, world.count(1).await), (3, 1));
     let text = String::from_utf8(bytes_of(first, 3).await).unwrap();
     assert!(text.contains("Status: 5.2.2\r\n"), "{text}");
-    // Where nobody has room, the client is told.
+    // If all accounts are over quota, the client gets a refusal.
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
     let full = DeliverRecipient {
         has_room: false,
@@ -636,9 +637,9 @@ enum Step {
         node: usize,
         heard: bool,
     },
-    /// The queue's worker has its turn.
+    /// The queue worker runs a round.
     Work,
-    /// The closers have theirs.
+    /// The closers run a round.
     Close,
     /// Both at once.
     WorkAndClose,
@@ -660,7 +661,7 @@ fn steps() -> impl Strategy<Value = Vec<(Step, [Vec<Option<Fault>>; 3])>> {
     proptest::collection::vec((step, [faults(), faults(), faults()]), 1..14)
 }
 
-/// A client that sends each of its messages until it hears of a `250`, and then sometimes the same again on purpose.
+/// A client that sends each message until it gets a `250`, and then sometimes sends it again on purpose.
 struct Client {
     nodes: Vec<Mailstore>,
     closers: Vec<DeliveryCloser>,
@@ -679,7 +680,7 @@ impl Client {
         }
     }
 
-    /// Closing is told from node to node within its second: sooner the same message, sent on purpose, is a repetition.
+    /// A close reaches the other nodes within a second. Before that, a message that is resent on purpose counts as a duplicate.
     async fn close(&self) {
         for closer in &self.closers {
             closer.turn().await;

@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - Only a fresh read of the policy removes mail, and log time decides its age.
-//! - Beyond the size limit the groups with the most mail lose some, and in them the forwarding targets with the most lose their oldest.
-//!   So a flood for one address does not remove the mail of another.
+//! - Above the size limit, the groups with the most mail lose some. Within a group, the forwarding targets with the most mail
+//!   lose their oldest. So a flood to one address does not remove the mail of another.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ use crate::limits::{UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL}
 
 const DROPPED: &str = "holdfast_undeliverable_dropped_total";
 
-/// The worker.
+/// The worker that counts and expires undeliverable mail.
 pub struct UndeliverableExpiry {
     /// The groups and the policy.
     pub context: Arc<DeliveryContext>,
@@ -161,7 +161,7 @@ async fn remove_old(
     }
 }
 
-/// Brings a group down to `bytes_max`. A message that alone exceeds it goes, and the oldest of the targets with the most.
+/// Reduces a group to `bytes_max`. Removes each message that alone exceeds it, and the oldest messages of the largest targets.
 async fn remove_surplus(
     context: &DeliveryContext,
     queue: &OutboundQueue,

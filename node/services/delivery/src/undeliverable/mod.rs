@@ -73,7 +73,7 @@ pub async fn remove(
     Ok(removed)
 }
 
-/// See [`remove`].
+/// The counts that [`remove`] returns.
 #[derive(Default)]
 pub struct Removed {
     messages: u64,

@@ -1,8 +1,8 @@
 //! Sends an undeliverable message on, to its own recipients or to another address.
 //!
 //! Invariants
-//! - The message is removed only after all new recipients have it, or have it queued. A repetition doubles nothing.
-//! - If it fails again, it is kept again: no bounce leaves the cluster for it.
+//! - The message is removed only after all new recipients have it, or have it queued. Repeating a release creates no duplicates.
+//! - If it fails again, it is retained again: no bounce leaves the cluster for it.
 
 use directory::{Read, Route, Unavailable, Unresolved};
 use mail_message::{delivered_to_field, return_path_field};
@@ -22,7 +22,7 @@ pub struct Recipients {
     elsewhere: Vec<Mailbox>,
 }
 
-/// Why a message stays where it is.
+/// Why a message was not released.
 #[derive(Debug, thiserror::Error)]
 pub enum NotReleased {
     #[error("{0:?} is no address that mail can go to")]

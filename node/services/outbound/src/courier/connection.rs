@@ -1,8 +1,8 @@
 //! One connection to another site: moves bytes between its socket and the client of `smtp-wire`.
 //!
 //! Invariants
-//! - A connection that exists has met its [`Terms`]. Only [`Demand::Opportunistic`] falls back to clear text.
-//! - Nothing of a transaction is written after the end of its claim.
+//! - An open connection has met its [`Terms`]. Only [`Demand::Opportunistic`] falls back to clear text.
+//! - No part of a transaction is written after its claim has expired.
 
 use std::fmt::Display;
 use std::future::poll_fn;
@@ -37,7 +37,7 @@ const CLAIM_ENDED: &str = "the claim on the message has ended";
 
 type Stream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
 
-/// What a parcel asks of its connection to an address.
+/// The requirements of a message for its connection to an address.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Terms {
     /// The name of the host.
@@ -50,7 +50,7 @@ pub(super) struct Terms {
 pub(super) enum Way {
     /// To an MX host, from this address.
     From(IpAddr),
-    /// To the smarthost with this place in the cluster file.
+    /// To the smarthost at this index in the cluster file.
     Smarthost(usize),
 }
 
@@ -61,11 +61,11 @@ pub(super) struct Opening<'a> {
     pub(super) helo: &'a Domain,
     pub(super) smarthost: Option<&'a Smarthost>,
     pub(super) tls: &'a Tls,
-    /// Those of all smarthosts.
+    /// The token caches of all smarthosts.
     pub(super) tokens: &'a [Tokens],
 }
 
-/// See the module. It says QUIT when it is dropped.
+/// An SMTP connection to another site. It sends QUIT when it is dropped.
 pub(super) struct Connection {
     stream: Stream,
     client: Client,
@@ -73,7 +73,7 @@ pub(super) struct Connection {
     transactions: u32,
 }
 
-/// Why a connection did not get ready.
+/// Why a connection did not become ready.
 enum Unopened {
     Handshake(String),
     /// The server has closed the connection instead of answering EHLO.
@@ -208,7 +208,7 @@ impl Opening<'_> {
         }
     }
 
-    /// Says who demands the TLS that cannot be had.
+    /// Adds to a TLS failure which policy required TLS.
     fn explained(&self, trouble: Trouble) -> Trouble {
         let who = match (&self.terms.demand, self.terms.way) {
             _ if trouble.cause != Cause::Tls => return trouble,
@@ -237,7 +237,7 @@ pub(super) async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::
         TcpSocket::new_v6()?
     };
     if let Some(source) = source {
-        // Otherwise each connection of the last minute keeps a port for itself, and a busy node runs out of them.
+        // Otherwise each connection of the last minute reserves its own port, and a busy node runs out of ports.
         setsockopt(&socket, sockopt::IpBindAddressNoPort, &true)?;
         socket.bind(SocketAddr::new(source, 0))?;
     }
@@ -267,12 +267,13 @@ impl Connection {
         self.client.skips_ehlo()
     }
 
-    /// Whether it may be kept for another parcel.
+    /// Whether it may be reused for another message.
     pub(super) fn is_reusable(&self) -> bool {
         self.is_ready() && !self.skips_ehlo() && self.transactions < TRANSACTIONS_MAX
     }
 
-    /// Whether it will do for a parcel with these terms. In clear text, the server was never told a name.
+    /// Whether it suits a message with these parameters. In clear text the host name does not matter, because the server never
+    /// received it.
     pub(super) fn meets(&self, terms: &Terms) -> bool {
         let Terms { name, demand, way } = &self.terms;
         (demand, way) == (&terms.demand, &terms.way) && (*name == terms.name || self.protection() == Protection::Clear)
@@ -283,7 +284,8 @@ impl Connection {
         unconstrained(self.stream.read(&mut [0])).now_or_never().is_none()
     }
 
-    /// One transaction with the content of `parcel`, and these of its `signatures`. The error says why that could not be read.
+    /// Runs one transaction with the message's content and the selected `signatures`. An error means that the content could not
+    /// be read.
     pub(super) async fn transact(
         &mut self,
         envelope: &Envelope<'_>,
@@ -383,7 +385,7 @@ async fn write(stream: &mut Stream, bytes: &[u8], claim: Option<&watch::Receiver
         stream.write_all(bytes).await?;
         stream.flush().await
     });
-    // By the clock, before each try: a timer may fire late in a process that has been stopped.
+    // Check the clock before each write, because a timer may fire late in a suspended process.
     let claimed = poll_fn(|context| match claim.is_some_and(has_ended) {
         true => Poll::Ready(Err(io::Error::other(CLAIM_ENDED))),
         false => write.as_mut().poll(context),

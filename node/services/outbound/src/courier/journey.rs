@@ -1,8 +1,8 @@
-//! One attempt to deliver one parcel: tries its hosts in order until each recipient has a lasting answer, or a bound is reached.
+//! One delivery attempt for one message: tries its hosts in order until each recipient has a final result, or a limit is reached.
 //!
 //! Invariants
-//! - A recipient that a server has taken, or may have taken, is offered to no other.
-//! - A parcel goes back untried only if no recipient has a lasting answer.
+//! - A recipient that a server has accepted, or may have accepted, is not offered to another server.
+//! - A message returns to the queue as untried only if no recipient has a final result.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::{IpAddr, SocketAddr};
@@ -31,15 +31,15 @@ use crate::parcel::{Attempt, NotTried, Parcel, Protection, Remote, Verdict};
 struct Journey<'a> {
     courier: &'a Inner,
     parcel: &'a Parcel,
-    /// For each recipient, the most telling answer so far.
+    /// The most informative result so far, for each recipient.
     attempts: Vec<Option<Attempt>>,
-    /// The recipients that the next server is asked for.
+    /// The recipients to offer to the next server.
     open: Vec<usize>,
     /// The last MX host that can never take mail. It fails the recipients only if no other host has left an answer.
     dead_end: Option<Attempt>,
     addresses_tried: usize,
     servers_tried: usize,
-    /// For how long, if the next host cannot be tried now.
+    /// The retry delay, if the next host cannot be tried now.
     put_off: Option<Duration>,
     /// Whether a transaction is open. Its outcome is worth waiting for after the claim has ended.
     is_talking: &'a AtomicBool,
@@ -53,7 +53,7 @@ struct Stop<'a> {
     smarthost: Option<&'a Smarthost>,
 }
 
-/// What came of one connection.
+/// The result of using one connection.
 enum Talk {
     /// The server has answered for some recipient, or may have the message.
     Answered,
@@ -206,7 +206,7 @@ impl<'a> Journey<'a> {
         Continue(())
     }
 
-    /// `is_only` says that no MX record names the host: the domain stands for it.
+    /// `is_only` means that the domain has no MX record and is its own mail host.
     async fn visit_host(&mut self, name: &str, host: &Exchanger, demand: Demand, is_only: bool) -> ControlFlow<()> {
         if host.is_loopback {
             let words = format!("the mail server {name} has only a loopback or unspecified address");
@@ -257,7 +257,7 @@ impl<'a> Journey<'a> {
         loop {
             match courier.scheduler.lease(stop.address, &stop.terms, share).await {
                 Ok(_) if has_ended(&self.parcel.claim) => return Break(()),
-                // Boxed, so that the thousands who only wait stay small.
+                // Boxed, so that the futures of thousands of waiting messages stay small.
                 Ok(lease) => {
                     if Box::pin(self.use_lease(stop, lease)).await.is_break() {
                         break;
@@ -282,7 +282,7 @@ impl<'a> Journey<'a> {
         }
     }
 
-    /// Continues if the parcel is to wait for another connection to the same host.
+    /// Returns `Continue` if the message should wait for another connection to the same host.
     async fn use_lease(&mut self, stop: &Stop<'_>, mut lease: Lease<'_, Connection>) -> ControlFlow<()> {
         let mut reused = lease.reuse(|connection| connection.meets(&stop.terms));
         reused.take_if(|connection| !connection.is_quiet());
@@ -424,7 +424,7 @@ impl<'a> Journey<'a> {
         })
     }
 
-    /// Notes an answer for one recipient. A later one replaces it, unless that tells less.
+    /// Records a result for one recipient. It replaces an earlier result unless it is less informative.
     fn tell(&mut self, at: usize, attempt: Attempt) {
         let weight = |attempt: &Attempt| {
             let is_of_security = attempt.status.1 == 7;
@@ -484,7 +484,8 @@ impl Stop<'_> {
     }
 }
 
-/// The sender address for a connection to `address`. All mail for one domain uses the same: greylisting waits for that one.
+/// Selects the source address for a connection to `address`. All mail for one domain uses the same one, because greylisting
+/// expects the retry from it.
 fn source_for(host: &Host, address: IpAddr, sources: &[IpAddr]) -> Option<IpAddr> {
     let of_family = sources.iter().filter(|source| source.is_ipv4() == address.is_ipv4());
     of_family.copied().max_by_key(|source| {

@@ -1,61 +1,61 @@
-//! Every bound of the courier, in one place, with the relations between them proved.
+//! Limits of the outbound SMTP client, with compile-time checks of their relations.
 
 use std::time::Duration;
 
 /// Connections to other sites that a node uses at once. Most of them only wait, and cost a descriptor each.
 pub(super) const CONNECTIONS_MAX: usize = 4_096;
-/// Those of them that are being made to hosts which are unknown or dead.
+/// The share of these connections that may be in setup to unknown or dead hosts.
 pub(super) const TRIALS_MAX: usize = 3_072;
-/// Those of these whose host has failed the last time.
+/// The share of those trial connections that may go to hosts whose last connection failed.
 pub(super) const RETRIALS_MAX: usize = 1_024;
-/// Connections that are at work at once. Only these read messages, so this bounds memory and the load on the shelves.
+/// Connections that hold a work permit. Only these read messages, so this limits memory and the load on the shelves.
 pub(super) const TURNS_MAX: usize = 256;
-/// Time after which a connection that is not made yet gives its turn to the next.
+/// Time after which a connection that is still connecting releases its work permit.
 pub(super) const CONNECT_SLOW_AFTER: Duration = Duration::from_millis(100);
-/// Time after which a connection that waits for its server does so.
+/// Time after which a connection that waits for a reply releases its work permit.
 pub(super) const REPLY_SLOW_AFTER: Duration = Duration::from_secs(1);
 
 /// Connections of the whole cluster to one address of an MX host or smarthost. Each node that sends has an equal part.
 pub(super) const HOST_CONNECTIONS_MAX: usize = 20;
-/// Connections that a host may get in addition, for each one that it has taken. It begins with one.
+/// Increase of a host's connection limit for each connection that it accepts. The limit starts at one.
 pub(super) const WIDENED_BY: usize = 2;
-/// Time for which a host gets no more connections than it had when it refused a further one.
+/// Time for which a host's connection limit stays fixed after it refused an additional connection.
 pub(super) const NARROWED_FOR: Duration = Duration::from_mins(1);
-/// Parcels that wait for one host, unless it is the smarthost for all. Further ones go back to the queue.
+/// Messages that may wait for one host, unless it is the smarthost for all mail. Further ones return to the queue.
 pub(super) const HOST_WAITING_MAX: usize = 2_048;
-/// How long a parcel waits for a connection to a busy host.
+/// How long a message waits for a connection to a busy host.
 pub(super) const HOST_AWAITED: Duration = Duration::from_mins(1);
-/// Time after which a host is silent that has not got its first connection ready.
+/// A host counts as silent if its first connection is not ready after this time.
 pub(super) const SILENT_AFTER: Duration = Duration::from_secs(2);
-/// Parcels that wait for silent hosts, all together. The queue has only so many under claims, and the living need the rest.
+/// Messages that may wait for all silent hosts together. The number of claims is limited, and responsive hosts need the rest.
 pub(super) const SILENT_WAITING_MAX: usize = 1_024;
-/// Least time for which a parcel stays in the queue after the courier has handed it back untried.
+/// Minimum retry delay of a message that the SMTP client returned to the queue untried.
 pub(super) const PUT_OFF_MIN: Duration = Duration::from_secs(1);
-/// The most, however long the backlog of its host is.
+/// Maximum of that delay, however long the host's backlog is.
 pub(super) const PUT_OFF_MAX: Duration = Duration::from_mins(5);
-/// Time for which a host is left alone after a failure. Each further failure doubles it.
+/// Initial backoff of a host after a failure. Each further failure doubles it.
 pub(super) const REST_MIN: Duration = Duration::from_secs(5);
-/// The most that this time may be. It is short, so that `holdfast queue retry` soon reaches a host that has been mended.
+/// Maximum backoff. It is short, so that `holdfast queue retry` soon reaches a host that has been repaired.
 pub(super) const REST_MAX: Duration = Duration::from_mins(1);
 /// Time for which a node remembers a host that it has no mail for.
 pub(super) const HOST_KEPT: Duration = Duration::from_mins(30);
 /// Hosts that it remembers. Beyond that it forgets all that it is not using.
 pub(super) const HOSTS_KEPT_MAX: usize = 65_536;
 
-/// Connections that are kept open for the next message.
+/// Idle connections that stay open for the next message.
 pub(super) const IDLE_MAX: usize = 1_024;
-/// How long such a connection is kept.
+/// Idle timeout of such a connection.
 pub(super) const IDLE_KEPT: Duration = Duration::from_secs(4);
-/// Transactions of one connection. Servers have such limits, and do not tell them.
+/// Transactions per connection. Servers have such limits and do not announce them.
 pub(super) const TRANSACTIONS_MAX: u32 = 100;
-/// How often idle connections are closed, and what has expired is forgotten.
+/// Interval for closing idle connections and removing expired cache entries.
 pub(super) const TIDY_EVERY: Duration = Duration::from_secs(1);
 
-/// How long a host may take to accept a connection: five tries of the kernel.
+/// TCP connect timeout: five tries of the kernel.
 pub(super) const CONNECT_WITHIN: Duration = Duration::from_secs(20);
-/// How long it may take for its TLS handshake.
+/// TLS handshake timeout.
 pub(super) const HANDSHAKE_WITHIN: Duration = Duration::from_mins(1);
-/// How long it may take to read one piece of a message (RFC 5321 4.5.3.2.5), and the store to give one.
+/// Timeout for the remote server to read one chunk of a message (RFC 5321 4.5.3.2.5), and for the store to supply one.
 pub(super) const PIECE_WITHIN: Duration = Duration::from_mins(3);
 /// Bytes of replies that are taken from a socket at a time.
 pub(super) const READ_BYTES: usize = 2 << 10;
@@ -75,13 +75,13 @@ pub(super) const MX_HOSTS_MAX: usize = 16;
 pub(super) const HOST_ADDRESSES_MAX: usize = 4;
 /// Addresses that one attempt connects to.
 pub(super) const ADDRESSES_TRIED_MAX: usize = 10;
-/// Servers that one attempt offers the message to, while they answer "later".
+/// Servers that one attempt offers the message to, while they reply with temporary failures.
 pub(super) const SERVERS_TRIED_MAX: usize = 2;
-/// Least time for which an answer or a failure of the DNS is kept.
+/// Minimum time for which a DNS answer or failure is cached.
 pub(super) const ROUTE_KEPT_MIN: Duration = Duration::from_secs(10);
-/// The most, whatever its TTL says. The resolver keeps it longer.
+/// Maximum cache time, regardless of the TTL. The resolver caches longer.
 pub(super) const ROUTE_KEPT_MAX: Duration = Duration::from_mins(10);
-/// Domains, and hosts, whose answers are kept.
+/// Domains, and hosts, whose DNS answers are cached.
 pub(super) const ROUTES_KEPT_MAX: usize = 32_768;
 
 /// Largest policy of MTA-STS, in bytes (RFC 8461 3.3).
@@ -98,7 +98,7 @@ pub(super) const POLICY_REFRESHED_AFTER: Duration = Duration::from_hours(24);
 pub(super) const POLICY_RETRY_AFTER: Duration = Duration::from_mins(5);
 /// Longest time for which a policy holds: a year (RFC 8461 3.2).
 pub(super) const POLICY_KEPT_MAX: Duration = Duration::from_secs(31_557_600);
-/// Policies that a node keeps. The one that was fetched longest ago makes room.
+/// Policies that a node caches. The one fetched longest ago is evicted.
 pub(super) const POLICIES_KEPT_MAX: usize = 16_384;
 
 const _: () = assert!(RETRIALS_MAX < TRIALS_MAX && TRIALS_MAX + TURNS_MAX < CONNECTIONS_MAX);

@@ -1,4 +1,4 @@
-//! Keeps what was looked up, for a time. Callers who ask for the same at once share one look-up.
+//! A cache of lookups, each with a TTL. Concurrent callers for the same key share one lookup.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 use super::limits::{ROUTE_KEPT_MAX, ROUTE_KEPT_MIN, ROUTES_KEPT_MAX};
 
-/// A value with the end of its time.
+/// A value and its expiry time.
 type Cell<V> = Arc<OnceCell<(V, Instant)>>;
 
 pub(super) struct Memo<K, V>(Mutex<HashMap<K, Cell<V>>>);
@@ -20,13 +20,13 @@ impl<K: Clone + Eq + Hash, V: Clone> Memo<K, V> {
         Self(Mutex::default())
     }
 
-    /// The value of `key`. If there is none, `look_up` gives it, with the time for which it holds. Cancel safe.
+    /// Returns the cached value of `key`. On a miss, `look_up` supplies the value and its TTL. Cancel safe.
     pub(super) async fn get<F>(&self, key: &K, look_up: impl FnOnce() -> F) -> V
     where
         F: Future<Output = (V, Duration)>,
     {
         let cell = self.cell(key);
-        // Boxed, so that the thousands who only wait stay small.
+        // Boxed, so that the futures of thousands of waiting callers stay small.
         let found = cell.get_or_init(|| {
             Box::pin(async {
                 let (value, kept) = look_up().await;
@@ -36,7 +36,7 @@ impl<K: Clone + Eq + Hash, V: Clone> Memo<K, V> {
         found.await.0.clone()
     }
 
-    /// Forgets what has expired, and look-ups that were given up.
+    /// Removes expired entries and cancelled lookups.
     pub(super) fn tidy(&self) {
         let now = Instant::now();
         self.cells().retain(|_, cell| match cell.get() {

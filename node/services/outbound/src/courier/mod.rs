@@ -1,19 +1,20 @@
-//! Carries parcels to other sites: finds their hosts, gets a connection, and speaks SMTP. A node has one courier.
+//! The SMTP client for mail to other sites: resolves their hosts, gets a connection, and sends the message. A node has one
+//! client.
 //!
 //! | file | job |
 //! |---|---|
-//! | `journey` | one parcel: which host comes next, and what is reported in the end |
-//! | `routes`, `sts`, `memo` | what the DNS and MTA-STS say about a domain, and for how long that is kept |
-//! | `scheduler` | who gets a connection, and when |
+//! | `journey` | one delivery attempt: which host to try next, and which result to report |
+//! | `routes`, `sts`, `memo` | DNS and MTA-STS lookups for a domain, and their cache |
+//! | `scheduler` | which message gets a connection, and when |
 //! | `connection`, `tls`, `dane` | one connection, and the checks of its certificate |
 //! | `tokens` | access tokens for a smarthost |
 //!
 //! Invariants
-//! - Only a host's own 5xx to the message, a lack of its server, 521 from every MX host, or a sure answer of the DNS fails a
-//!   recipient. All else defers.
-//! - Where a policy demands TLS, or the DNS cannot tell whether DANE does, nothing leaves in clear text.
+//! - A recipient fails permanently only on a host's 5xx reply to the message, a missing server capability, 521 from every MX
+//!   host, or a definite DNS answer. Everything else defers.
+//! - Nothing is sent in clear text if a policy requires TLS, or if the DANE lookup fails.
 //!
-//! Must not know: rows, claims beyond their end, when a message is tried again.
+//! Must not know: queue rows, anything about a claim but its expiry, the retry schedule.
 
 mod connection;
 mod dane;
@@ -46,15 +47,15 @@ use self::tokens::Tokens;
 use super::fitness::Fitness;
 use super::parcel::{Attempt, NotTried, Parcel};
 
-/// See the module. Cheap to clone. It has to run as a worker, too: that closes idle connections.
+/// The outbound SMTP client. Cheap to clone. It must also run as a worker, which closes idle connections.
 #[derive(Clone)]
 pub struct Courier(Arc<Inner>);
 
 struct Inner {
     config: OutboundConfig,
-    /// What EHLO says to a smarthost.
+    /// The EHLO name for smarthosts.
     service_name: Domain,
-    /// What it says to an MX host, if this node is a sender.
+    /// The EHLO name for MX hosts, if this node is a sender.
     helo: Option<Domain>,
     fitness: Fitness,
     routes: Routes,
@@ -62,14 +63,14 @@ struct Inner {
     /// For each smarthost, in the order of the cluster file.
     tokens: Vec<Tokens>,
     scheduler: Scheduler<Connection>,
-    /// This node's part of the connections to one MX host.
+    /// This node's share of the connections to one MX host.
     mx_connections: usize,
     /// The same for a smarthost.
     smarthost_connections: usize,
 }
 
 impl Courier {
-    /// The courier of `node`, or none if no mail leaves the cluster. Blocks while it reads files.
+    /// Creates the client for `node`. Returns `None` if outbound mail is not configured. Blocks while it reads files.
     pub fn new(cluster: &ClusterConfig, node: &NodeConfig, resolver: Resolver, fitness: Fitness) -> Option<Self> {
         let config = cluster.outbound.clone()?;
         describe_metrics();
@@ -89,7 +90,7 @@ impl Courier {
         })))
     }
 
-    /// Whether mail for `host` goes by MX, from senders only. Otherwise any node takes it to a smarthost.
+    /// Whether mail for `host` is routed by MX, which only sender nodes do. Otherwise any node relays it to a smarthost.
     pub(crate) fn is_by_mx(&self, host: &Host) -> bool {
         self.0.config.smarthosts_for(host).next().is_none()
     }
@@ -99,11 +100,12 @@ impl Courier {
         self.0.config.has_mx_routes()
     }
 
-    /// Tries to deliver `parcel`, and returns one attempt for each recipient. Thousands of calls may wait at once: a parcel that
-    /// waits holds no content. To drop the call closes its connection, and the far side may have the message then.
+    /// Tries to deliver the message, and returns one result per recipient. Thousands of calls may wait at once, because a waiting
+    /// message holds no content in memory. Dropping the future closes its connection; the remote server may already have the
+    /// message.
     ///
     /// # Errors
-    /// When too many parcels wait for the same host, or the claim has ended.
+    /// When too many messages wait for the same host, or the claim has expired.
     pub async fn send(&self, parcel: Parcel) -> Result<Vec<Attempt>, NotTried> {
         journey::travel(&self.0, &parcel).await
     }
@@ -128,15 +130,15 @@ fn describe_metrics() {
     );
     describe_counter!(
         "holdfast_outbound_connection_failures_total",
-        "connections to other sites that never were, by cause"
+        "connections to other sites that failed before they were ready, by cause"
     );
     describe_gauge!(
         "holdfast_outbound_hosts_resting",
-        "hosts of other sites that are left alone after a failure"
+        "hosts of other sites that are in backoff after a failure"
     );
     describe_counter!(
         "holdfast_dns_bogus_total",
-        "answers of the DNS that failed the check of DNSSEC"
+        "DNS answers that failed DNSSEC validation"
     );
     counter!("holdfast_dns_bogus_total").increment(0);
     describe_counter!(

@@ -1,5 +1,5 @@
-//! What the DNS says about the way to a domain: its MX hosts (RFC 5321 5.1, RFC 7505), their addresses, and the TLS that they
-//! must have (RFC 7672, RFC 8461).
+//! DNS routing for a domain: its MX hosts (RFC 5321 5.1, RFC 7505), their addresses, and the TLS that they require (RFC 7672, RFC
+//! 8461).
 //!
 //! Invariants
 //! - A host whose TLSA records cannot be looked up is not used.
@@ -24,7 +24,7 @@ use super::tls::{Demand, Tls};
 use super::trouble::ours;
 use crate::parcel::Attempt;
 
-/// See the module.
+/// Resolves and caches the routes to domains, MX hosts and smarthosts.
 pub(super) struct Routes {
     resolver: Resolver,
     policies: Policies,
@@ -36,17 +36,17 @@ pub(super) struct Routes {
     smarthosts: Memo<Domain, Result<Vec<IpAddr>, Attempt>>,
 }
 
-/// The way to one domain.
+/// The route to one domain.
 #[derive(Debug)]
 pub(super) struct Route {
     domain: Domain,
     /// With their preference, the most preferred first. At least one.
     pub(super) hosts: Vec<(u16, Domain)>,
-    /// Whether the domain has no MX record, and stands for its own host.
+    /// Whether the domain has no MX record and is its own mail host (implicit MX).
     pub(super) is_implicit: bool,
-    /// Whether nobody can have forged the names of the hosts.
+    /// Whether the host names cannot be forged: the MX records are signed, or the MX is implicit.
     is_secure: bool,
-    /// Its policy of MTA-STS, if that is enforced.
+    /// The domain's MTA-STS policy, if it is enforced.
     policy: Option<Arc<Policy>>,
 }
 
@@ -55,7 +55,7 @@ pub(super) struct Route {
 pub(super) struct Exchanger {
     /// In the order in which they are tried. Maybe none.
     pub(super) addresses: Vec<IpAddr>,
-    /// Whether mail for it would come back to us.
+    /// Whether mail for it would loop back to this cluster.
     pub(super) is_ourselves: bool,
     /// Whether all its addresses are like 127.0.0.1 or 0.0.0.0. They lead neither to its site nor to ours.
     pub(super) is_loopback: bool,
@@ -70,7 +70,7 @@ struct Ourselves {
 }
 
 impl Routes {
-    /// Blocks while it reads the policies that the node has kept.
+    /// Blocks while it reads the node's cached MTA-STS policies.
     pub(super) fn new(cluster: &ClusterConfig, node: &NodeConfig, resolver: Resolver, tls: Tls) -> Self {
         let sources = node.sender.iter().flat_map(|sender| &sender.addresses);
         let is_usable = |kind: &RecordType| {
@@ -89,7 +89,7 @@ impl Routes {
         }
     }
 
-    /// The way to `domain`, or what all its recipients are told.
+    /// Returns the route to `domain`, or the failure to report for all its recipients.
     pub(super) async fn of(&self, domain: &Domain) -> Result<Arc<Route>, Attempt> {
         self.domains.get(domain, || kept(self.look_up_route(domain))).await
     }
@@ -104,7 +104,7 @@ impl Routes {
         self.exchanger_at(vec![address.to_canonical()])
     }
 
-    /// The addresses of the smarthost `name`. The administrator has chosen it, so any address will do.
+    /// Returns the addresses of the smarthost `name`. The administrator configured it, so any address is allowed.
     pub(super) async fn smarthost(&self, name: &Domain) -> Result<Vec<IpAddr>, Attempt> {
         let look_up = async || {
             let (mut addresses, mut ttl) = (self.resolver.in_hosts_file(name.as_str()), Duration::ZERO);
@@ -154,7 +154,7 @@ impl Routes {
         }
         let mut answers = addresses_of(&self.resolver, name, &self.families.0).await?;
         if in_turns(&answers).is_empty() {
-            // A host that only we cannot reach is not one that does not exist.
+            // Distinguish a host in an address family that we cannot reach from a host that does not exist.
             answers.extend(addresses_of(&self.resolver, name, &self.families.1).await?);
         }
         let (mut exchanger, mut ttl) = (self.exchanger_at(in_turns(&answers)), shortest(&answers));
@@ -175,8 +175,8 @@ impl Routes {
         Ok((Arc::new(exchanger), ttl))
     }
 
-    /// The names at which the TLSA records of a host may be (RFC 7672 2.2.2). A zone without signatures is not asked: some of
-    /// their servers fail at that question.
+    /// Returns the candidate TLSA base names of a host (RFC 7672 2.2.2). Unsigned zones are not queried, because some of their
+    /// servers fail on TLSA queries.
     async fn tlsa_bases(&self, name: &str, addresses: &Answer) -> Result<Vec<String>, NoAnswer> {
         Ok(match (&addresses.alias_of, addresses.is_secure) {
             (target, true) => target.iter().cloned().chain([name.to_owned()]).collect(),
@@ -209,14 +209,15 @@ impl Route {
             .as_ref()
             .and_then(|(base, records)| Dane::of(base, domain, records));
         match (dane, &self.policy) {
-            // RFC 8461 2: DANE comes first. But whoever can forge the MX records can name a host with TLSA records of his own.
+            // RFC 8461 2: DANE takes precedence. But an attacker who can forge the MX records can name a host with their own TLSA
+            // records.
             (Some(dane), policy) if self.is_secure || policy.is_none() => Ok(Demand::Dane(Arc::new(dane))),
             (_, Some(policy)) if policy.allows(name) => Ok(Demand::Verified),
             (_, Some(_)) => {
                 let words = format!("the MTA-STS policy of {} does not name its MX host {name}", self.domain);
                 Err(ours(StatusCode(4, 7, 5), words))
             }
-            // RFC 7672 2.2: records that we cannot use still promise TLS.
+            // RFC 7672 2.2: unusable TLSA records still require TLS.
             (_, None) if host.tlsa.is_some() => Ok(Demand::Encrypted),
             (_, None) => Ok(Demand::Opportunistic),
         }
@@ -244,7 +245,7 @@ impl Ourselves {
     }
 }
 
-/// Gives a failure the shortest time.
+/// Adds the TTL to a lookup result. A failure is cached for the minimum time.
 async fn kept<T>(look_up: impl Future<Output = Result<(T, Duration), Attempt>>) -> (Result<T, Attempt>, Duration) {
     match look_up.await {
         Ok((found, ttl)) => (Ok(found), ttl),
@@ -295,7 +296,7 @@ pub(super) async fn addresses_of(
     asked.into_iter().filter(|asked| asked.is_ok() || !has_some).collect()
 }
 
-/// The first addresses of the answers, IPv4 and IPv6 in turns: one of the two may be broken as a whole.
+/// Returns the first addresses, alternating IPv4 and IPv6, because one of the two families may be down entirely.
 pub(super) fn in_turns(answers: &[Answer]) -> Vec<IpAddr> {
     let mut ranked = Vec::from_iter(answers.iter().flat_map(|answer| answer.addresses().enumerate()));
     ranked.sort_by_key(|(rank, _)| *rank);
@@ -307,7 +308,7 @@ fn shortest(answers: &[Answer]) -> Duration {
     answers.iter().map(|answer| answer.ttl).min().unwrap_or_default()
 }
 
-/// Whether a stranger's record may send us to `address`.
+/// Whether it is safe to connect to `address` when it comes from an untrusted DNS record.
 pub(super) fn is_elsewhere(address: IpAddr) -> bool {
     let is_on_link = match address {
         IpAddr::V4(address) => address.is_link_local() || address.is_broadcast(),

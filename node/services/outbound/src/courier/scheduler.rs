@@ -1,17 +1,18 @@
-//! Decides which parcel gets a connection, and when. A host is one address and port here, so that all domains and names that
-//! lead there share its limit, its connections and its failures.
+//! Decides which message gets a connection, and when. Here a host is one address and port, so all domains and names that resolve
+//! to it share its limit, its connections and its failures.
 //!
-//! A parcel needs three things, and waits for each in the order of arrival:
+//! A message needs three permits, and waits for each in FIFO order:
 //!
-//! | what | how many | why |
+//! | permit | how many | why |
 //! |---|---|---|
-//! | a *lane* of its host | one at first, more with each connection that the host takes | A host's backlog waits here and nowhere else. So hosts take turns, and a dead one costs one connection. |
-//! | a *place* | [`CONNECTIONS_MAX`]; fewer for hosts that are unknown or dead | It bounds descriptors. |
-//! | a *turn* | [`TURNS_MAX`] | It bounds work and memory. A connection gives it up while the far side keeps it waiting, so that thousands of silent hosts delay nobody. |
+//! | per host (`lanes`) | one at first, more with each connection that the host accepts | A host's backlog waits only here. So hosts are served fairly, and a dead host costs one connection. |
+//! | connection (`places`) | [`CONNECTIONS_MAX`]; fewer for unknown or dead hosts | Limits file descriptors. |
+//! | work (`turns`) | [`TURNS_MAX`] | Limits work and memory. A connection releases it while the remote server is slow, so thousands of silent hosts delay no other mail. |
 //!
-//! A host that has failed *rests*: its parcels get the same failure at once. After the rest, one of them tries again.
+//! A host that has failed is in backoff ([`Rest`]): its messages get the same failure immediately. After the backoff, one of them
+//! retries.
 //!
-//! Must not know: what a connection is, what a parcel is.
+//! Must not know: what a connection or a message is.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -30,24 +31,24 @@ use super::limits::{
 };
 use super::trouble::Trouble;
 
-/// See the module. `C` is a connection.
+/// Grants connection leases per host. `C` is the connection type.
 pub(super) struct Scheduler<C> {
     hosts: Mutex<HashMap<SocketAddr, Arc<Host<C>>>>,
     places: Semaphore,
     trials: Semaphore,
     retrials: Semaphore,
     turns: Semaphore,
-    /// Parcels ask for their first turn one at a time. So connections that want theirs back come first.
+    /// Messages request their first work permit one at a time, so connections that reacquire theirs have priority.
     entrance: Semaphore,
     idle: Arc<Semaphore>,
     waiting_for_silent: Semaphore,
 }
 
-/// How much one host gets of this node.
+/// This node's limits for one host.
 #[derive(Clone, Copy)]
 pub(super) struct Share {
     pub(super) connections: usize,
-    /// Whether all mail goes there. Its backlog then keeps no other host waiting.
+    /// Whether all mail goes to this host. Its backlog then delays no other host.
     pub(super) is_for_all: bool,
 }
 
@@ -58,7 +59,7 @@ struct Host<C> {
 }
 
 struct HostState<C> {
-    /// Its lanes, free or not.
+    /// The number of per-host permits, free or in use.
     width: usize,
     width_max: usize,
     narrowed_until: Instant,
@@ -66,18 +67,18 @@ struct HostState<C> {
     talking: usize,
     /// The oldest first.
     idle: Vec<Idle<C>>,
-    /// Whether the last connection to it got ready.
+    /// Whether the last connection to the host became ready.
     is_proven: bool,
-    /// Since when a parcel is trying it, while it is not proven.
+    /// When the current trial connection started, while the host is not proven.
     tried_since: Option<Instant>,
     leased_at: Instant,
-    /// How long the last parcel has waited for its lane.
+    /// How long the last message waited for its per-host permit.
     waited: Duration,
-    /// When the parcels that were put off will have had their turn.
+    /// The retry time given to the last deferred message.
     put_off_until: Instant,
-    /// After a failure that all its mail would meet.
+    /// The backoff after a failure that affects all mail for the host.
     rest: Option<Rest>,
-    /// After failures that only mail on these terms would meet.
+    /// The backoffs after failures that affect only mail with these connection parameters.
     rests: HashMap<Terms, Rest>,
 }
 
@@ -93,11 +94,11 @@ struct Rest {
     until: Instant,
 }
 
-/// Why a parcel gets no lease.
+/// Why a message gets no lease.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Denied {
     Resting(Trouble),
-    /// Too many wait, or they wait for too long. The parcel may come back after this time.
+    /// Too many messages wait, or they wait too long. The message may be retried after this time.
     Busy(Duration),
 }
 
@@ -114,7 +115,7 @@ pub(super) struct Lease<'a, C> {
     _place: SemaphorePermit<'a>,
 }
 
-/// The right to work.
+/// The work permit of a connection.
 pub(super) struct Turn<'a> {
     turns: &'a Semaphore,
     held: Option<SemaphorePermit<'a>>,
@@ -134,7 +135,7 @@ impl<C> Scheduler<C> {
         }
     }
 
-    /// Waits until a parcel may talk to `address`. Cancel safe.
+    /// Waits until a message may use a connection to `address`. Cancel safe.
     pub(super) async fn lease<'a>(
         &'a self,
         address: SocketAddr,
@@ -154,7 +155,7 @@ impl<C> Scheduler<C> {
         if is_dead {
             match timeout(SILENT_AFTER, permit(&self.retrials)).await {
                 Ok(permit) => trial.push(permit),
-                // Other dead hosts have them all. Its parcels must not pile up here.
+                // Other dead hosts hold all retry permits. Messages for this host must not pile up here.
                 Err(_) => lock(&host.state).rest_on()?,
             }
         }
@@ -267,7 +268,7 @@ impl<C> HostState<C> {
         self.tried_since.is_some_and(|since| SILENT_AFTER <= since.elapsed())
     }
 
-    /// The rest of a host goes on while it is silent again.
+    /// Fails during a backoff. The backoff of a host continues while a retry gets no answer.
     fn admits(&self, terms: &Terms) -> Result<(), Denied> {
         let now = Instant::now();
         let of_host = self.rest.as_ref().filter(|rest| now < rest.until || self.is_silent());
@@ -277,14 +278,14 @@ impl<C> HostState<C> {
         }
     }
 
-    /// Lets a host rest a little longer, unless it has come back.
+    /// Extends the backoff of a host, unless the host has recovered.
     fn rest_on(&mut self) -> Result<(), Denied> {
         let Some(rest) = &mut self.rest else { return Ok(()) };
         rest.until = Instant::now() + REST_MIN;
         Err(Denied::Resting(rest.trouble.clone()))
     }
 
-    /// Spreads the parcels of a backlog out at the pace of their host, so that the queue claims each of them only a few times.
+    /// Spreads the retries of a backlog at the pace of its host, so that the queue claims each message only a few times.
     fn put_off(&mut self) -> Denied {
         let (now, pace) = (Instant::now(), self.waited / HOST_WAITING_MAX as u32);
         self.put_off_until = (self.put_off_until + pace).clamp(now + PUT_OFF_MIN, now + PUT_OFF_MAX);
@@ -293,7 +294,7 @@ impl<C> HostState<C> {
 }
 
 impl Rest {
-    /// The rest after `trouble`. Connections that fail together count once.
+    /// Returns the backoff after `trouble`. Connections that fail together count once.
     fn after(earlier: Option<Self>, trouble: &Trouble) -> Self {
         let length = match earlier {
             Some(earlier) if Instant::now() < earlier.until => return earlier,
@@ -309,11 +310,11 @@ impl Rest {
 }
 
 impl<C> Lease<'_, C> {
-    /// An idle connection that `fits`. Otherwise the holder opens one.
+    /// Returns an idle connection that `fits`. Without one, the caller opens a new connection.
     pub(super) fn reuse(&mut self, fits: impl Fn(&C) -> bool) -> Option<C> {
         let mut state = lock(&self.host.state);
         let Some(at) = state.idle.iter().rposition(|idle| fits(&idle.connection)) else {
-            // The new connection must not be one too many.
+            // The new connection must not exceed the host's limit.
             let is_full = state.idle.len() > self.host.lanes.available_permits();
             let closed = is_full.then(|| state.idle.remove(0));
             drop(state);
@@ -324,7 +325,7 @@ impl<C> Lease<'_, C> {
         Some(state.idle.remove(at).connection)
     }
 
-    /// A new connection has got ready.
+    /// Records that a new connection is ready.
     pub(super) fn opened(&mut self) {
         self.trial.clear();
         let mut state = lock(&self.host.state);
@@ -338,8 +339,8 @@ impl<C> Lease<'_, C> {
         }
     }
 
-    /// The connection did not get ready, or the server has sent it away. Returns whether the host only has enough connections:
-    /// the parcel can then wait for one of those.
+    /// Records that the connection did not become ready, or that the server rejected it. Returns true if the host is only at its
+    /// connection limit: the message can then wait for an existing connection.
     pub(super) fn failed(mut self, trouble: &Trouble) -> bool {
         let mut state = lock(&self.host.state);
         state.talking -= usize::from(std::mem::take(&mut self.is_talking));
@@ -362,7 +363,7 @@ impl<C> Lease<'_, C> {
         has_enough
     }
 
-    /// Keeps `connection` for the next parcel, if there is room.
+    /// Pools `connection` for the next message, unless the idle pool is full.
     pub(super) fn keep(self, connection: C) {
         if let Ok(permit) = self.scheduler.idle.clone().try_acquire_owned() {
             lock(&self.host.state).idle.push(Idle {
@@ -434,7 +435,7 @@ mod tests {
         is_for_all: false,
     };
 
-    /// A host that takes so many connections, and refuses the next. With none it drops packets.
+    /// A host that accepts this many connections and refuses the next. With zero it drops packets.
     #[derive(Default)]
     struct Far {
         number: u32,
@@ -465,7 +466,7 @@ mod tests {
             (Ipv4Addr::from(self.number), 25).into()
         }
 
-        /// Whether the parcel was sent, and how long that took.
+        /// Returns whether the message was sent, and how long that took.
         async fn send(&self, scheduler: &Scheduler<Arc<()>>) -> (bool, Duration) {
             let (terms, begun) = (terms("mx"), Instant::now());
             while let Ok(mut lease) = scheduler.lease(self.address(), &terms, SHARE).await {

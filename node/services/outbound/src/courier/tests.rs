@@ -1,5 +1,5 @@
-//! The courier against a name server and mail servers on loopback. No MX host can be there, so mail goes to smarthosts;
-//! `chaos-tests` has the way by MX.
+//! Tests of the SMTP client against a name server and mail servers on loopback. An MX host cannot be on loopback, so mail goes to
+//! smarthosts; `chaos-tests` covers delivery by MX.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -52,7 +52,7 @@ impl Authority {
     }
 }
 
-/// A mail server. What it answers to a recipient is in the local part.
+/// A mail server. The local part of a recipient selects the reply.
 #[derive(Clone, Default)]
 struct Server {
     /// It offers STARTTLS with this.
@@ -157,7 +157,7 @@ impl Server {
         Ok(())
     }
 
-    /// How often it has heard a line that begins so. The empty text counts connections.
+    /// Counts the received lines that begin with `start`. The empty string counts connections.
     fn heard(&self, start: &str) -> usize {
         let heard = self.heard.lock().unwrap();
         let is_such = |line: &&String| line.starts_with(start) && line.is_empty() == start.is_empty();

@@ -1,4 +1,4 @@
-//! TLS towards other sites: what is demanded of a certificate, and the handshake that checks it.
+//! TLS to other sites: the certificate requirements, and the handshake that checks them.
 //!
 //! Invariant: only connections that check no certificate resume a session. Every other handshake is checked in full.
 
@@ -24,11 +24,11 @@ use crate::parcel::Protection;
 /// The TLS that a connection must have.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Demand {
-    /// TLS if it can be had, and else clear text (RFC 7435).
+    /// TLS if available, otherwise clear text (RFC 7435).
     Opportunistic,
     /// TLS with any certificate.
     Encrypted,
-    /// TLS with a certificate for the host's name that a CA vouches for.
+    /// TLS with a certificate for the host's name, issued by a trusted CA.
     Verified,
     /// TLS with a certificate that these records name.
     Dane(Arc<Dane>),
@@ -45,10 +45,10 @@ impl Demand {
     }
 }
 
-/// Makes handshakes. Cheap to clone.
+/// Performs TLS handshakes. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct Tls {
-    /// It takes any certificate.
+    /// Accepts any certificate.
     lenient: Arc<ClientConfig>,
     roots: Arc<RootCertStore>,
 }
@@ -82,7 +82,7 @@ impl Tls {
         Self { lenient, roots }
     }
 
-    /// Negotiates TLS with the host `name`. The error is in words.
+    /// Negotiates TLS with the host `name`. The error is readable text.
     pub(super) async fn connect(
         &self,
         tcp: TcpStream,
@@ -139,7 +139,8 @@ struct Verifier {
 }
 
 impl Verifier {
-    /// A signature by a key that nobody vouches for proves nothing. To check it would only turn old certificates into clear text.
+    /// A signature by an unverified key proves nothing. Checking it would only make servers with old certificates fall back to
+    /// clear text.
     fn is_lenient(&self) -> bool {
         self.demand.protection() == Protection::Encrypted
     }

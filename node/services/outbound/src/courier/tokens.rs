@@ -1,7 +1,7 @@
 //! Access tokens for a smarthost that takes XOAUTH2: gets them from the token endpoint, and caches them (RFC 6749 4.4 and 6).
 //!
 //! Invariants
-//! - A node has one request under way for a smarthost. Its connections share the token.
+//! - A node has at most one request in flight per smarthost. Its connections share the token.
 //! - Tokens are in memory only, and no error quotes a token or a secret.
 
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! Puts what happened into the words and codes of an [`Attempt`] (RFC 3463), and says whose fault it is.
+//! Converts failures and replies into the text and status code of an [`Attempt`] (RFC 3463), and classifies their cause.
 
 use std::fmt::Display;
 
@@ -9,7 +9,7 @@ use smtp_wire::limits::REPLY_KEPT_BYTES_MAX;
 
 use crate::parcel::{Attempt, Verdict};
 
-/// Why a connection did not get ready, or did not stay so.
+/// Why a connection did not become ready, or failed later.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Trouble {
     pub(super) cause: Cause,
@@ -22,7 +22,7 @@ pub(super) enum Cause {
     Unreachable,
     /// The server does not serve us, or does not speak SMTP.
     Refused,
-    /// TLS is not to be had as it is demanded.
+    /// The required TLS is not available.
     Tls,
     LogIn,
 }
@@ -39,7 +39,7 @@ impl Cause {
         }
     }
 
-    /// Whether all mail for the host would meet it. Otherwise only mail on the same terms would.
+    /// Whether the failure affects all mail for the host. Otherwise it affects only mail with the same connection parameters.
     pub(super) fn is_of_host(self) -> bool {
         matches!(self, Self::Unreachable | Self::Refused)
     }
@@ -71,7 +71,7 @@ impl Trouble {
 impl From<Failure> for Trouble {
     fn from(failure: Failure) -> Self {
         match &failure {
-            // A no to the connection says nothing about the recipient.
+            // A rejected connection says nothing about the recipient.
             Failure::Refused(reply) => Self {
                 cause: Cause::Refused,
                 attempt: theirs(Verdict::Deferred, reply),
@@ -87,9 +87,9 @@ impl From<Failure> for Trouble {
     }
 }
 
-/// An attempt in our own words. The class of `status` gives the verdict.
+/// Builds a result with locally generated text. The class of `status` gives the verdict.
 pub(super) fn ours(status: StatusCode, words: impl Display) -> Attempt {
-    // They may quote a certificate, or the DNS.
+    // The text may quote a certificate or a DNS record.
     let mut words = words.to_string().replace(|letter| !matches!(letter, ' '..='~'), "?");
     words.truncate(REPLY_KEPT_BYTES_MAX);
     Attempt {
@@ -105,7 +105,7 @@ pub(super) fn ours(status: StatusCode, words: impl Display) -> Attempt {
     }
 }
 
-/// An attempt in the words of the far side.
+/// Builds a result from the remote server's reply.
 pub(super) fn theirs(verdict: Verdict, reply: &Reply) -> Attempt {
     let StatusCode(class, subject, detail) = reply.status();
     Attempt {
@@ -118,7 +118,7 @@ pub(super) fn theirs(verdict: Verdict, reply: &Reply) -> Attempt {
 }
 
 pub(super) fn refused(reply: &Reply) -> Attempt {
-    // 530 asks for a log-in or for TLS. The administrator can mend that, and the sender cannot.
+    // 530 asks for authentication or TLS. The administrator can fix that, and the sender cannot.
     // RFC 5321 4.5.3.1.10: old servers say 552 for too many recipients, where 452 is meant.
     let is_too_many = (reply.code(), reply.status()) == (552, StatusCode(5, 5, 3));
     let is_lasting = reply.code() >= 500 && reply.code() != 530 && !is_too_many;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 /// How often a node checks PTR and HELO name of its sender addresses.
 pub const FIT_SENDERS_EVERY: Duration = Duration::from_secs(300);
-/// The same while it does not use one of them.
+/// The check interval while any of the addresses is unusable.
 pub const UNFIT_SENDERS_EVERY: Duration = Duration::from_secs(5);
 
 mail_model::limits_table!("node":

@@ -1,4 +1,4 @@
-//! The worker of the outbound queues (DESIGN D28): who sends when, and what a sender hears.
+//! Tests of the outbound queue worker (DESIGN D28): which node sends when, and which DSNs a sender gets.
 
 mod undeliverable;
 mod world;

@@ -1,4 +1,4 @@
-//! Nodes with real workers over groups in memory. The clock stands still, and the test plays the courier.
+//! Nodes with real workers over in-memory groups. The clock is paused, and the test acts as the SMTP client.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -32,7 +32,7 @@ use crate::roster::Roster;
 /// Recipients that each node works on at a time.
 pub(super) const PLACES: usize = 600;
 
-/// A node asks its courier to send a parcel.
+/// A node's request to its SMTP client to send a message.
 pub(super) struct Call {
     pub(super) node: NodeId,
     pub(super) parcel: Parcel,
@@ -40,7 +40,7 @@ pub(super) struct Call {
 }
 
 impl Call {
-    /// The far side says this to all recipients.
+    /// Gives this reply of the remote server to all recipients.
     pub(super) fn reply(self, words: &str) {
         let (class, verdict) = match &words[..1] {
             "2" => (
@@ -113,7 +113,7 @@ impl Post for Scripted {
     }
 }
 
-/// A worker that runs. To drop it kills its node.
+/// A running worker. Dropping it kills its node.
 pub(super) struct Node {
     pub(super) task: JoinHandle<()>,
     pub(super) stop: watch::Sender<bool>,

@@ -1,8 +1,8 @@
-//! One filter at its hosts: which of them is asked, and how each has answered lately.
+//! One filter and its hosts: host selection, failover, and the health of each host.
 //!
 //! Invariants
-//! - A question ends within the filter's time, whatever its hosts do.
-//! - A host in trouble is asked last, but it is asked: no message passes unchecked because of another one.
+//! - A request ends within the filter's timeout, whatever its hosts do.
+//! - A failing host is tried last, but it is tried: no message passes unchecked because an earlier message failed.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -20,7 +20,7 @@ use super::{Said, clamd, rspamd, spamd};
 use crate::limits::FILTERED_AT_ONCE;
 use crate::{Content, Envelope};
 
-/// See the module.
+/// A configured filter with the state of its hosts.
 pub(super) struct Filter {
     pub(super) config: FilterConfig,
     pub(super) hosts: Vec<Host>,
@@ -34,7 +34,7 @@ pub(super) struct Host {
 }
 
 impl Host {
-    /// Why its last answer was none, if it was none.
+    /// The error of the last request to this host, if it failed.
     pub(super) fn trouble(&self) -> Option<String> {
         self.trouble.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -62,7 +62,8 @@ impl Filter {
         self.config.domains.is_empty() || self.config.domains.contains(address.domain())
     }
 
-    /// The first verdict of any host. The next host is asked when one fails, or has used its share of the time; that one may still answer.
+    /// Returns the first verdict from any host. The next host is tried when one fails or has used its share of the timeout; the
+    /// slow host may still answer.
     pub(super) async fn ask(&self, envelope: &Envelope, content: &Content) -> Option<Said> {
         let end = Instant::now() + self.config.timeout;
         let _place = timeout_at(end, self.places.acquire()).await.ok()?;
@@ -113,7 +114,7 @@ impl Filter {
         }
     }
 
-    /// Teaches each of `learn_hosts`, and returns what went wrong.
+    /// Trains each of `learn_hosts`, and returns the errors.
     pub(super) async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Vec<String> {
         let config = &self.config;
         let lessons = config.learn_hosts.iter().map(|host| async move {

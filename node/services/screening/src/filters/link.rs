@@ -1,4 +1,4 @@
-//! A connection to the host of a filter, for one question.
+//! A connection to a filter host, for one request.
 
 use std::io;
 
@@ -23,19 +23,19 @@ pub(super) async fn connect(host: &FilterHost) -> anyhow::Result<Either<TcpStrea
     })
 }
 
-/// A piece of a question.
+/// A chunk of a request.
 pub(super) fn piece(bytes: impl Into<Bytes>) -> impl Stream<Item = io::Result<Bytes>> + Unpin {
     stream::iter([Ok(bytes.into())])
 }
 
-/// Sends a question, and returns all that the host says before it closes the connection.
+/// Sends a request, and returns everything that the host sends before it closes the connection.
 pub(super) async fn exchange(
     host: &FilterHost,
     mut question: impl Stream<Item = io::Result<Bytes>> + Unpin,
 ) -> anyhow::Result<String> {
     let mut link = connect(host).await?;
     while let Some(bytes) = question.next().await {
-        // A host that refuses the question says why, and closes before its end.
+        // A host that rejects the request sends the reason and closes the connection early.
         if link.write_all(&bytes.context("read the message")?).await.is_err() {
             break;
         }
@@ -49,7 +49,7 @@ pub(super) async fn exchange(
     Ok(String::from_utf8_lossy(&answer).into_owned())
 }
 
-/// The error for an answer that the protocol does not have at that point.
+/// Builds the error for a response that violates the protocol.
 pub(super) fn nonsense(answer: &str) -> anyhow::Error {
     let beginning: String = answer.trim().chars().take(FILTER_QUOTED_MAX).collect();
     anyhow!("it answers {beginning:?}")

@@ -3,8 +3,8 @@
 //! `filter` asks the hosts of one filter, and `watch` probes them. `rspamd`, `spamd` and `clamd` have the protocols, over `link`.
 //!
 //! Invariants
-//! - Only an answer that its protocol allows is a verdict. Silence, errors and nonsense are all absence.
-//! - Each filter that is for a recipient leaves one header field, also if it has not seen the message.
+//! - Only a response that the protocol allows is a verdict. Timeouts, errors and invalid responses all count as an absent filter.
+//! - Each filter that applies to a recipient adds one header field, even if it has not seen the message.
 
 mod clamd;
 mod filter;
@@ -37,11 +37,11 @@ struct Opinion {
     words: String,
 }
 
-/// What comes of asking a filter.
+/// The response of a filter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Said {
     Opinion(Opinion),
-    /// It does not look at so large a message.
+    /// The message exceeds the filter's size limit.
     TooLarge,
 }
 
@@ -54,7 +54,7 @@ impl Filters {
         Self(configs.cloned().map(Filter::new).collect())
     }
 
-    /// Asks all filters that are for any recipient, side by side.
+    /// Queries all filters that apply to any recipient, concurrently.
     pub(super) async fn judge(&self, envelope: &Envelope, content: &Content) -> Vec<Finding> {
         let asked = self.0.iter().map(|filter| judge(filter, envelope, content));
         join_all(asked).await.into_iter().flatten().collect()
@@ -65,8 +65,8 @@ impl Filters {
         self.0.iter().any(|filter| !filter.config.learn_hosts.is_empty())
     }
 
-    /// Teaches a message to every host that learns for the owner of `address`. It takes as long as the slowest filter may. A host that
-    /// knows the message already says so, and that is no error.
+    /// Trains every learning host for the owner of `address` with a message. It may take as long as the longest filter timeout. A
+    /// host that already knows the message is no error.
     ///
     /// # Errors
     /// Which hosts have not learned it, and why. The others have.
@@ -84,7 +84,7 @@ impl Filters {
         }
     }
 
-    /// How each host of each filter is, for the node with this name.
+    /// Returns the status of each host of each filter, for the node with this name.
     pub fn rows(&self, node: &str) -> Vec<FilterRow> {
         let rows = self.0.iter().flat_map(|filter| {
             filter.hosts.iter().map(|host| FilterRow {
@@ -128,7 +128,7 @@ async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Optio
     })
 }
 
-/// One word for what a filter has said, and what the cluster file makes of it.
+/// Returns a label for the filter's result, and the action that the cluster file maps it to.
 fn by_policy(config: &FilterConfig, said: Option<Said>) -> (&'static str, Opinion) {
     let without = |action, words: &str| Opinion {
         action,

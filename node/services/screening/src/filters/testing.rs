@@ -1,4 +1,4 @@
-//! A stand-in for spamd on a port of its own. A message is what its text says: `SPAM` has 7 points, `WORST` has 20.
+//! A fake spamd on its own port. The message text sets the score: `SPAM` has 7 points, `WORST` has 20.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -19,7 +19,7 @@ pub enum Mood {
     Raving,
 }
 
-/// See the module.
+/// A fake spamd server.
 #[derive(Clone)]
 pub struct FakeSpamd {
     port: u16,

@@ -161,7 +161,7 @@ async fn every_host_that_learns_gets_the_lesson_and_one_that_fails_is_named() {
     );
 }
 
-/// What a filter of this kind is sent for a stranger's message, up to the end of that message.
+/// Returns the request that a filter of this kind receives for an inbound message, up to the end of the message.
 async fn question(kind: FilterKind) -> String {
     const MESSAGE: &str = "X-Mailer: a\r\n\r\ntext\r\n";
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

@@ -1,6 +1,6 @@
-//! Probes the hosts of all filters, so that one that fails shows before a message needs it, and one that is back is used again.
+//! Probes the hosts of all filters, to detect a failure before a message needs the host, and to use a recovered host again.
 //!
-//! Invariant: only a verdict ends the trouble of a host. A program may answer pings, and still fail at every message.
+//! Invariant: only a verdict marks a host as healthy again. A filter may answer pings and still fail on every message.
 
 use bytes::Bytes;
 use cluster_config::WhenAbsent;
@@ -18,7 +18,7 @@ use crate::{Content, Envelope, Screening};
 /// It names no domain, so the filter looks nothing up.
 const PROBE: &[u8] = b"Subject: Holdfast probes this filter\r\n\r\nNobody gets this message.\r\n";
 
-/// See the module.
+/// The worker that probes the filter hosts.
 pub struct FilterWatch {
     pub screening: Screening,
     pub journal: Journal,
@@ -66,7 +66,7 @@ impl FilterWatch {
     }
 }
 
-/// Pings a host that is well, and gives one in trouble a message.
+/// Pings a healthy host, or sends a test message to a failing one.
 pub(super) async fn probe(filter: &Filter, host: &Host) -> anyhow::Result<()> {
     if host.trouble().is_some() {
         return scan(filter, host).await;

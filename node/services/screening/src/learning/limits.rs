@@ -1,8 +1,8 @@
-//! Every bound of learning.
+//! Limits of filter training.
 
 use std::time::Duration;
 
-/// How long after a move the filters learn of it. A program that moves by COPY has marked the originals as deleted by then.
+/// Delay between a move and the training. A mail client that moves by COPY has marked the originals as deleted by then.
 pub const LEARN_AFTER: Duration = Duration::from_secs(30);
 
 /// Moves and copies that wait at one node, between any mailboxes.
@@ -11,16 +11,17 @@ pub const MOVES_WAITING_MAX: usize = 20_000;
 /// Those of one account among them.
 pub const ACCOUNT_MOVES_WAITING_MAX: usize = 200;
 
-/// Messages of one move that teach: the newest ones.
+/// Messages of one move that are used for training: the newest ones.
 pub const LESSONS_PER_MOVE_MAX: usize = 50;
 
-/// Messages by which one account teaches through one node in [`LESSONS_COUNTED_FOR`]. So nobody alone shapes the filters of all.
+/// Messages that one account may train with through one node in [`LESSONS_COUNTED_FOR`], so that no single user shapes the shared
+/// filters.
 pub const ACCOUNT_LESSONS_MAX: usize = 200;
 
 /// See [`ACCOUNT_LESSONS_MAX`].
 pub const LESSONS_COUNTED_FOR: Duration = Duration::from_hours(24);
 
-/// Bytes of a message that teaches. A node holds one at a time.
+/// Largest message that is used for training, in bytes. A node holds one at a time.
 pub const LESSON_BYTES_MAX: usize = 4 << 20;
 
 // The original of a copy, and a message that was deleted from Junk at once, are still kept when the node looks.

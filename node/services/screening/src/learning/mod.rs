@@ -1,4 +1,4 @@
-//! The filters learn from what a person moves into Junk and out of it.
+//! Trains the filters with the messages that users move into and out of Junk.
 //!
 //! | from | to | teaches |
 //! |---|---|---|
@@ -6,10 +6,10 @@
 //! | Junk | anywhere but Junk and Trash | no spam |
 //!
 //! Invariants
-//! - A session only notes its move. It waits for nothing, and nothing of this can fail it.
-//! - A copy teaches only if its original is deleted: that is how older programs move.
-//! - One node teaches in the order of the moves, so taking a move back corrects its lesson.
-//! - What waits is in memory. A lesson is dropped at a bound, when the node stops, and when no filter takes it.
+//! - A session only records its move. It never waits for training, and training cannot make it fail.
+//! - A copy is used only if its original is deleted, which is how older mail clients move.
+//! - One node trains in the order of the moves, so undoing a move corrects the training.
+//! - Pending moves are in memory. They are dropped at a limit, when the node stops, and when no filter accepts them.
 
 pub mod limits;
 
@@ -56,7 +56,7 @@ struct Move {
 }
 
 impl Screening {
-    /// A person has moved or copied messages.
+    /// Records that a user has moved or copied messages.
     pub fn note_move(&self, account: &Account, from: MailboxId, to: MailboxId, steps: &[Copied]) {
         if self.filters().can_learn() {
             self.0.moves.push(Move {
@@ -113,7 +113,7 @@ impl Moves {
 }
 
 impl Move {
-    /// Whether it says that its messages are spam; `None` if it says nothing.
+    /// Whether the move marks its messages as spam; `None` if it is irrelevant for training.
     fn lesson(&self, list: &MailboxList) -> Option<bool> {
         let info = |id| list.mailboxes.iter().find(|info| info.id == id);
         let (from, to) = (info(self.from)?, info(self.to)?);
@@ -124,7 +124,7 @@ impl Move {
         }
     }
 
-    /// One of its messages as the filters saw it, without our trace fields; `None` if that one teaches nothing.
+    /// Returns one moved message as the filters saw it, without our trace fields; `None` if it is not used for training.
     async fn message(&self, (original, copy): (Uid, Uid)) -> Result<Option<Content>, StoreError> {
         let (left, _) = self.account.summaries(self.from, &[original], false).await?;
         if left
@@ -144,10 +144,10 @@ impl Move {
     }
 }
 
-/// Teaches the filters, one message at a time.
+/// The worker that trains the filters, one message at a time.
 pub struct Teacher(pub Screening, pub Directory);
 
-/// How many lessons each account has given lately.
+/// How many messages each account has trained with recently.
 type Given = HashMap<AccountId, usize>;
 
 impl Worker for Teacher {
@@ -171,7 +171,7 @@ impl Teacher {
         while let Some(moved) = self.0.0.moves.pop(now) {
             if let Err(error) = self.teach(&moved, given).await {
                 count("failed");
-                tracing::debug!(account = %moved.account.id(), "a move teaches nothing: {error:#}");
+                tracing::debug!(account = %moved.account.id(), "failed to train the filters with a moved message: {error:#}");
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Refuses patterns that match everybody, or so many that nobody can have meant them (incident i25).
+//! Rejects patterns that match everybody, or so many senders that they must be a mistake (incident i25).
 
 use std::net::IpAddr;
 

@@ -1,4 +1,4 @@
-//! Sets a rule, if its list stays within its bounds and leaves somebody out.
+//! Sets a rule, if its list stays within its limits and does not match everybody.
 
 use directory::{
     ChangeError, Directory, ListRule, Read, Rejection, RuleName, RuleTerms, SetListRule, Unavailable, WhichLists,

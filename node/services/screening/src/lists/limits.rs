@@ -1,4 +1,4 @@
-//! Every bound of the allow and deny lists in a node.
+//! Limits of the allow and deny lists in a node.
 
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ pub const LIST_IPV6_SITES_MAX: u64 = 1 << 34;
 /// How often a rule is tried again while others change the lists.
 pub const RULE_ATTEMPTS: usize = 8;
 
-/// How often a node reports the hits that it has gathered, if there are any.
+/// Interval at which a node reports its collected hits, if there are any.
 pub const HITS_EVERY: Duration = Duration::from_secs(10);
 
 /// How often a node looks whether the file of a subscribed list has changed.

@@ -71,7 +71,7 @@ impl Lists {
         self.subscribed.is_empty() && self.rules.are_none()
     }
 
-    /// At most one finding for each recipient. Without an `identity` nothing was checked, and every sender is believed.
+    /// Returns at most one finding per recipient. Without an `identity` nothing was checked, and every sender is trusted.
     pub(super) async fn judge(
         &self,
         directory: &Directory,
@@ -139,13 +139,13 @@ impl Lists {
         counter!("holdfast_list_hits_total", "effect" => shown_effect(effect).to_string()).increment(1);
     }
 
-    /// How the subscribed lists are at the node of this name.
+    /// Returns the status of the subscribed lists on the named node.
     pub fn subscriptions(&self, node: &str) -> Vec<SubscriptionRow> {
         let now = SystemTime::now();
         self.subscribed.iter().map(|list| list.row(node, now)).collect()
     }
 
-    /// The warnings among that, as sentences.
+    /// Returns the warnings of the subscribed lists, as sentences.
     pub(super) fn troubles(&self, node: &str) -> impl Iterator<Item = String> {
         let said = |row: SubscriptionRow| Some(format!("at {} the list {} {}", row.node, row.name, row.warning?));
         self.subscriptions(node).into_iter().filter_map(said)
@@ -204,7 +204,7 @@ fn traits(envelope: &Envelope, header: &[u8], names: &[&str], identity: Option<&
     traits
 }
 
-/// As administrators read it.
+/// Converts an effect to the type that administrators see.
 pub fn shown_effect(effect: RuleEffect) -> Effect {
     match effect {
         RuleEffect::Allow => Effect::Allow,

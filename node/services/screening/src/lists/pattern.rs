@@ -1,4 +1,4 @@
-//! What a rule matches, as people write it.
+//! The pattern of a rule, and its text syntax.
 //!
 //! Invariant: all spellings of a pattern give the same text, and that text reads back as the same pattern.
 
@@ -10,7 +10,7 @@ use cluster_config::{InvalidNetwork, Network};
 use mail_message::fold;
 use mail_model::{Address, Domain};
 
-/// See the module.
+/// The senders, clients or header fields that a rule matches.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Pattern {
     /// The sender or an author is this address, with any `+detail`.
@@ -39,7 +39,7 @@ pub enum InvalidPattern {
 }
 
 impl Pattern {
-    /// Of several patterns that match, the one with the highest rank says most about the message.
+    /// Specificity: of several matching patterns, the one with the highest rank wins.
     pub(super) fn rank(&self) -> (u8, usize) {
         match self {
             Self::Address(address) => (3, address.local().len()),

@@ -1,6 +1,7 @@
-//! Reads a subscribed list as people and programs save it: one address, domain or network in each line, among comments and columns.
+//! Parses a subscribed list in the formats that people and programs write: one address, domain or network per line, among
+//! comments and columns.
 //!
-//! Invariant: a line that can be read in two ways is left out and counted, never guessed.
+//! Invariant: an ambiguous line is skipped and counted, never guessed.
 
 use std::io;
 
@@ -13,7 +14,7 @@ use super::limits::LIST_QUOTED_MAX;
 use super::pattern::InvalidPattern;
 use super::table::{Entry, Table};
 
-/// What a file has.
+/// The parsed content of a list file.
 #[derive(Debug, Default)]
 pub(super) struct Entries {
     pub(super) table: Table,
@@ -34,7 +35,8 @@ pub(super) enum Unusable {
 
 /// Blocks for a moment: a list may have some hundred thousand lines.
 pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, Unusable> {
-    // Only UTF-16 has zeros. A comment in an old charset spoils nothing else, and no pattern has the replacement character.
+    // Only UTF-16 has zero bytes. Lossy decoding keeps a comment in a legacy charset harmless, because no pattern has the
+    // replacement character.
     let text = match bytes.contains(&0) {
         true => text::read(bytes)?,
         false => text::read(String::from_utf8_lossy(bytes).as_bytes())?,
@@ -69,9 +71,9 @@ pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, Unusable
 
 /// The pattern in a line; `None` if the line says nothing.
 fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
-    // That is how a name ends in JSON.
+    // A JSON key ends with these characters.
     let line = without_comment(trimmed(line)).replace("\":", ",");
-    // Each with whether an entry may stand there: first in its column, or in angle brackets.
+    // Each word is paired with whether it may be an entry: it is first in its column, or in angle brackets.
     let mut words = Vec::new();
     for column in line.split([',', ';', '\t', '|']) {
         let all = column

@@ -1,4 +1,4 @@
-//! The rules of the site and of its people: the copy that a node keeps of the directory's rows, and the hits that it reports back.
+//! The rules of the site and its users: a node's cached copy of the directory's rows, and the hits that it reports back.
 //!
 //! Invariants
 //! - A message costs no read of the directory and no entry of its log. Hits go there every [`HITS_EVERY`], all in one entry.
@@ -28,14 +28,14 @@ pub struct Tables {
     pub(super) by_owner: HashMap<Option<AccountId>, Table>,
 }
 
-/// See the module.
+/// A node's cache of the rules, and their unreported hits.
 #[derive(Default)]
 pub struct Rules {
     /// `None` before the first read.
     copy: watch::Sender<Option<Arc<Tables>>>,
-    /// One task reads at a time, so that the copy never goes back.
+    /// Only one task reads at a time, so that an older copy never replaces a newer one.
     reading: tokio::sync::Mutex<()>,
-    /// What is not reported yet.
+    /// The hits that are not reported yet.
     hits: Mutex<HashMap<RuleName, u64>>,
 }
 
@@ -48,7 +48,7 @@ impl Rules {
             .is_some_and(|tables| tables.by_owner.is_empty())
     }
 
-    /// The copy. The first message after a start may have to read it.
+    /// Returns the cached rules. The first message after startup may have to load them.
     pub(super) async fn now(&self, directory: &Directory) -> Result<Arc<Tables>, Unavailable> {
         let known = self.copy.borrow().clone();
         match known {
@@ -79,7 +79,7 @@ impl Rules {
                     .entry(name.owner)
                     .or_default()
                     .insert(pattern, Entry { effect, expires_ms }),
-                Err(error) => tracing::warn!(%error, "a rule of a list cannot be read, and matches nothing"),
+                Err(error) => tracing::warn!(%error, "failed to parse a list rule, it matches nothing"),
             }
             // There may be a hundred thousand.
             tokio::task::consume_budget().await;
@@ -90,7 +90,7 @@ impl Rules {
         Ok(tables)
     }
 
-    /// A rule has decided a message.
+    /// Counts a hit for a rule that decided a message.
     pub(super) fn hit(&self, owner: Option<AccountId>, pattern: &Pattern) {
         let pattern = pattern.to_string();
         let mut hits = self.hits.lock().unwrap_or_else(PoisonError::into_inner);
@@ -102,7 +102,7 @@ impl Rules {
         let hits = Vec::from_iter(self.hits.lock().unwrap_or_else(PoisonError::into_inner).drain());
         for hits in hits.chunks(LIST_HITS_AT_ONCE_MAX).map(<[_]>::to_vec) {
             if let Err(error) = directory.change(CountListHits { hits }).await {
-                return tracing::debug!(%error, "some hits of rules may not be counted");
+                return tracing::debug!(%error, "failed to report rule hits, some may not be counted");
             }
         }
     }
@@ -121,7 +121,7 @@ impl Worker for RuleFollower {
             loop {
                 let (applied, began) = (replicator.applied(GroupId::SYSTEM), Instant::now());
                 if let Err(error) = rules.refresh(directory).await {
-                    tracing::debug!(%error, "the lists wait for the directory");
+                    tracing::debug!(%error, "failed to read the lists from the directory, will retry");
                 }
                 // A script that adds rule after rule gets half of a core at most.
                 sleep(began.elapsed()).await;

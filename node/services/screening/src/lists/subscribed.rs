@@ -1,9 +1,9 @@
-//! A list that somebody else keeps. Each node reads it by itself, from a file or from a web server.
+//! A list that a third party maintains. Each node reads it independently, from a file or a web server.
 //!
 //! Invariants
-//! - What cannot be read replaces nothing: the entries that the node has stay in use, also when they are stale.
-//! - A list that is missing, empty or stale is a warning (incident i28).
-//! - The last good download is a file in the state directory. So a node has the list after a start, although its server is down.
+//! - A failed read replaces nothing: the node's current entries stay in use, even when they are stale.
+//! - A missing, empty or stale list causes a warning (incident i28).
+//! - The last good download is cached in the state directory, so a node has the list after a restart even if the server is down.
 
 use std::fs::{self, File};
 use std::io::{Read, Write};
@@ -30,7 +30,7 @@ use super::limits::{LIST_DOWNLOAD_EVERY, LIST_DOWNLOAD_RETRY, LIST_DOWNLOAD_WITH
 use super::reading::{self, Entries};
 use super::shown_effect;
 
-/// See the module.
+/// One subscribed list and its refresh state.
 pub(super) struct Subscribed {
     pub(super) config: Subscription,
     /// The list itself, or the copy of its download.
@@ -46,12 +46,12 @@ struct State {
     changed: Option<SystemTime>,
     /// Time and size of the file when it was last read, and what was wrong with it.
     seen: Option<((SystemTime, u64), Result<(), String>)>,
-    /// Why the last look or download has failed.
+    /// Why the last read or download failed.
     failure: Option<String>,
 }
 
 impl Subscribed {
-    /// Reads what is on this machine, so that the first message meets it. Downloads go into `dir`. Blocks.
+    /// Loads the local file or cached download, so that the list applies to the first message. Downloads go into `dir`. Blocks.
     pub(super) fn open(config: Subscription, dir: &Path) -> Self {
         let file = match &config.source {
             ListSource::File(file) => file.clone(),
@@ -117,7 +117,7 @@ impl Subscribed {
         self.state.send_modify(|state| state.failure = failure);
     }
 
-    /// Reads the file, unless it is as at the last look. Blocks.
+    /// Reads the file, unless it is unchanged since the last read. Blocks.
     fn look(&self) -> anyhow::Result<()> {
         let at = || format!("read {}", self.file.display());
         let facts = fs::metadata(&self.file).with_context(at)?;
@@ -156,7 +156,7 @@ impl Subscribed {
         save().with_context(|| format!("save it as {}", self.file.display()))
     }
 
-    /// How it is at the node of this name.
+    /// Returns the status of the list on the named node.
     pub(super) fn row(&self, node: &str, now: SystemTime) -> SubscriptionRow {
         let state = self.state.borrow();
         let age = state

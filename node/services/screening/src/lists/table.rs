@@ -1,7 +1,7 @@
 //! One list in memory, and the rule of it that decides a message.
 //!
 //! Invariants
-//! - The rule that says most decides: an address before a domain, before a network, before a field; the longer before the shorter.
+//! - The most specific rule decides: an address before a domain, before a network, before a field; the longer before the shorter.
 //!   Among equals the stricter one decides.
 //! - An address or a domain that may be forged matches no allow rule.
 
@@ -17,7 +17,7 @@ use mail_model::{Address, Domain};
 use super::Pattern;
 use super::limits::RULE_FIELDS_BYTES_MAX;
 
-/// What a pattern of a list does, and for how long.
+/// The effect and expiry of a pattern.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Entry {
     pub(super) effect: RuleEffect,
@@ -25,14 +25,14 @@ pub(super) struct Entry {
     pub(super) expires_ms: Option<u64>,
 }
 
-/// See the module.
+/// The rules of one list, indexed for matching.
 #[derive(Debug, Default)]
 pub(super) struct Table {
     senders: HashMap<Pattern, Entry>,
     fields: Vec<(Pattern, Entry)>,
 }
 
-/// What rules can match in one message.
+/// The properties of one message that rules can match.
 #[derive(Default)]
 pub(super) struct Traits {
     /// Every pattern that matches its senders and its client, and whether that is certain.

@@ -2,8 +2,8 @@
 //! the sender.
 //!
 //! Invariants
-//! - A forwarder is believed only if the whole chain is valid, and all who had the message after it are listed too.
-//! - A chain whose newest seal is not of a listed forwarder costs nothing: it is not verified, and has no result.
+//! - A forwarder is trusted only if the whole chain is valid, and all later hops are listed too.
+//! - A chain whose newest seal is not from a listed forwarder costs nothing: it is not verified, and has no result.
 
 use dkim::canonical::{Field, Form};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -29,7 +29,7 @@ pub(super) struct Chain {
     pub(super) is_author_claimed: bool,
 }
 
-/// A chain of which all but the body is checked.
+/// A chain that is verified except for the body hash.
 pub(super) struct Begun {
     claim: Result<BodyClaim, Checked>,
     forwarder: Domain,

@@ -1,10 +1,10 @@
 //! Asks DNS block lists about a client, and probes their test entries (RFC 5782).
 //!
 //! Invariants
-//! - Only an answer that the site has named is a hit.
-//! - A hit counts only if the list then denies 127.0.0.1. So a list that begins to answer every question blocks nobody, not even
-//!   until its next probe.
-//! - No list is told a private address.
+//! - Only an answer code that the site has configured is a hit.
+//! - A hit counts only if the list then reports 127.0.0.1 as not listed. So a list that starts to list every address blocks
+//!   nobody, even before its next probe.
+//! - Private addresses are never sent to a list.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -54,7 +54,7 @@ pub(super) async fn listing(lookups: Lookups<'_>, list: &BlockList, client: IpAd
     let Ok(codes) = codes(lookups, list, client).await else {
         return Listing::Error(None);
     };
-    // With 127.0.0.1 lists say that they refuse the question.
+    // Lists answer 127.0.0.1 to refuse a query.
     let is_hit = |code: &&IpAddr| list.hits.contains(**code) && **code != NEVER_LISTED;
     let Some(hit) = codes.iter().find(is_hit) else {
         return codes.first().map_or(Listing::Miss, |code| Listing::Error(Some(*code)));

@@ -1,4 +1,4 @@
-//! What the DNS says of the host that hands a message over: SPF, its PTR record, the name in its HELO, and block lists.
+//! DNS checks of the connecting client: SPF, its PTR record, its HELO name, and block lists.
 
 use std::net::IpAddr;
 
@@ -122,7 +122,7 @@ async fn ptr(lookups: Lookups<'_>, address: IpAddr) -> (Outcome, Option<Domain>)
     let Ok(names) = lookups.claimed_names(address).await else {
         return (Outcome::TempError, None);
     };
-    // So RFC 8601 calls an address without a PTR record.
+    // This is RFC 8601's result for an address without a PTR record.
     let mut outcome = Outcome::PermError;
     for name in names.iter().take(PTR_NAMES_MAX) {
         match outcome_of(lookups.leads_to(name, address).await) {

@@ -80,7 +80,7 @@ impl Policy {
     }
 }
 
-/// What counts of a record (section 4.7).
+/// The relevant tags of a record (section 4.7).
 #[derive(Clone, Copy, Debug)]
 struct Record {
     /// For the domain, for names below it, and for names below it that do not exist. `None` if DMARC does not apply.
@@ -119,7 +119,7 @@ impl Record {
     }
 }
 
-/// The records of the DNS, as far as one message has needed them.
+/// A cache of the DMARC records that one message has needed.
 struct Tree<'a> {
     lookups: Lookups<'a>,
     known: BTreeMap<&'a str, Result<Option<Record>, Unknown>>,

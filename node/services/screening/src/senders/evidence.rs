@@ -30,14 +30,14 @@ pub(super) struct Evidence {
     pub(super) dmarc: Dmarc,
 }
 
-/// What the From field says.
+/// The author according to the From field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Author {
     /// The first of addresses that have one domain.
     Address(Address),
     /// It is missing, or names no domain, as in `From: Mail Delivery System`.
     Nobody,
-    /// A mail program may show a domain that we have not checked. The text says why.
+    /// A mail client may show a domain that we have not checked. The text says why.
     Unclear(&'static str),
 }
 
@@ -119,7 +119,7 @@ impl Evidence {
         (client.spf_of.domain() == Some(domain)).then_some(client.spf.outcome)
     }
 
-    /// The listed forwarder by whose word the message has passed DMARC, if its chain has this result.
+    /// Returns the listed forwarder that attests a DMARC pass, if its chain has this result.
     pub(super) fn voucher_if(&self, outcome: Outcome) -> Option<&Domain> {
         let chain = self.chain.as_ref()?;
         (chain.is_author_claimed && chain.checked.outcome == outcome).then_some(&chain.forwarder)
@@ -144,7 +144,7 @@ async fn signatures(
     };
     let forms = Vec::from_iter([Form::Simple, Form::Relaxed].into_iter().filter(is_needed));
     let hashes = body_hashes(content, forms).await.unwrap_or_else(|error| {
-        tracing::warn!(%error, "a message could not be read again to verify its signatures");
+        tracing::warn!(%error, "failed to reread a message to verify its signatures");
         BodyHashes::new()
     });
     let mut signatures = Vec::from_iter(begun.into_iter().map(|begun| begun.finish(&hashes)));

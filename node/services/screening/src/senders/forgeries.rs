@@ -1,5 +1,5 @@
-//! Removes the Authentication-Results fields that bear our name from a message that streams in (RFC 8601 section 5). Mail
-//! programs and scripts believe such a field, and only we may write one.
+//! Removes Authentication-Results fields with our name from an incoming message stream (RFC 8601 section 5). Mail clients and
+//! scripts trust such a field, so only we may write one.
 //!
 //! Invariants
 //! - Every other byte passes as it came, however the message is cut into pieces.
@@ -14,12 +14,12 @@ use mail_model::Domain;
 use super::limits::RESULTS_NAMED_WITHIN_BYTES;
 use super::results::{NAME, statements};
 
-/// See the module.
+/// A streaming filter that removes forged Authentication-Results fields.
 pub struct Forgeries {
     our_name: Domain,
     at: At,
     is_line_start: bool,
-    /// The beginning of the present field, until its fate is known.
+    /// The start of the current field, buffered until it is known whether to remove it.
     held: Vec<u8>,
 }
 
@@ -77,7 +77,7 @@ impl Forgeries {
         Cow::Owned(kept)
     }
 
-    /// What stays of the last field of a message without a body.
+    /// Returns the retained part of the last field of a message without a body.
     pub fn finish(mut self) -> Vec<u8> {
         let mut kept = Vec::new();
         self.decide(&mut kept);

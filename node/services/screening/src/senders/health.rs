@@ -1,4 +1,4 @@
-//! Whether the resolver and the block lists work. Their errors block nobody, so nobody would notice them otherwise.
+//! Tracks whether the resolver and the block lists work. Their errors block no mail, so they would otherwise go unnoticed.
 
 use std::sync::atomic::AtomicU32;
 use std::sync::atomic::Ordering::Relaxed;

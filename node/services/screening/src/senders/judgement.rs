@@ -1,4 +1,4 @@
-//! From the results of the checks to findings, and to what other steps may believe. Pure.
+//! Turns the check results into findings, and into the identity that other steps may trust. Pure.
 //!
 //! | DMARC | the domain asks for | action |
 //! |---|---|---|
@@ -22,7 +22,7 @@ use crate::{Action, Finding, Ground, Scope, field};
 
 pub(super) fn identity(evidence: &Evidence, sender: &ReversePath) -> Identity {
     let is_confirmed = |domain| evidence.is_signed_by(domain) || evidence.spf_of(domain) == Some(Outcome::Pass);
-    // Anybody can send a signed message again, with any sender of its domain.
+    // Anybody can replay a signed message with any sender address of its domain.
     let is_disowned = |domain| matches!(evidence.spf_of(domain), Some(Outcome::Fail | Outcome::SoftFail));
     let sender = match sender {
         ReversePath::Mailbox(sender) => sender.address(),

@@ -1,4 +1,4 @@
-//! Every bound of the checks of senders: what one message of a stranger can cost.
+//! Limits of the sender checks: what one message from an unauthenticated client can cost.
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ pub const DMARC_LABELS_MAX: usize = 7;
 
 /// Bytes of our Authentication-Results field. It leaves out the signatures that do not fit.
 pub const RESULTS_BYTES_MAX: usize = 2_560;
-/// Bytes of a foreign Authentication-Results field within which it has to say whose it is. Otherwise it is removed.
+/// Bytes within which a foreign Authentication-Results field must name its server. Otherwise it is removed.
 pub const RESULTS_NAMED_WITHIN_BYTES: usize = 2_048;
 
 /// Messages in a row for which the resolver or a block list fails, until `holdfast status` says so.
@@ -34,7 +34,7 @@ pub const BLOCK_LIST_PROBE_INTERVAL: Duration = Duration::from_secs(300);
 /// The same after a probe has failed.
 pub const BLOCK_LIST_RETRY_INTERVAL: Duration = Duration::from_secs(30);
 
-// One question that times out leaves time for the others.
+// One query that times out leaves time for the others.
 const _: () = assert!(QUESTION_WITHIN.as_secs() < RECORDS_FOUND_WITHIN.as_secs());
 // Our name, and the results of DMARC, SPF, PTR and ARC, always fit.
 const _: () = assert!(5 * (DOMAIN_BYTES_MAX + 192) < RESULTS_BYTES_MAX);

@@ -1,4 +1,4 @@
-//! The questions that one check puts to the DNS, under one deadline.
+//! The DNS queries of one check, under one deadline.
 //!
 //! Invariant: each check has a deadline of its own. So the slow name servers of a forger cannot use up the time in which we
 //! find the policy of the forged domain.
@@ -11,7 +11,7 @@ use hickory_proto::rr::{Name, RData, RecordType};
 use net::resolver::{Answer, NoAnswer, Resolver, text_of};
 use tokio::time::{Instant, timeout_at};
 
-/// Who answers: the resolver, or the zone of a test.
+/// The source of DNS answers: the resolver, or a test zone.
 pub(super) trait Dns: Send + Sync {
     fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, NoAnswer>>;
 }
@@ -22,11 +22,11 @@ impl Dns for Resolver {
     }
 }
 
-/// The DNS has failed, or the time is over.
+/// The DNS query failed or timed out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Unknown;
 
-/// See the module.
+/// A DNS handle with the deadline of one check.
 #[derive(Clone, Copy)]
 pub(super) struct Lookups<'a> {
     dns: &'a dyn Dns,
@@ -46,7 +46,7 @@ impl<'a> Lookups<'a> {
         let answer = timeout_at(self.deadline, self.dns.answer(name, kind)).await;
         let answer = answer.map_err(|_| Unknown)?;
         answer.map_err(|error| {
-            tracing::debug!(%error, "a check of a sender has no answer");
+            tracing::debug!(%error, "a DNS query for a sender check failed");
             Unknown
         })
     }
@@ -66,7 +66,7 @@ impl<'a> Lookups<'a> {
         Ok(hosts(&self.ask(name, RecordType::MX).await?))
     }
 
-    /// The names that the PTR records of `client` give. Whoever has the address can claim any name.
+    /// Returns the names in the PTR records of `client`. The owner of an address can claim any name.
     pub(super) async fn claimed_names(self, client: IpAddr) -> Result<Vec<String>, Unknown> {
         Ok(hosts(&self.ask(&text_of(&Name::from(client)), RecordType::PTR).await?))
     }

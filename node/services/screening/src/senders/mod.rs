@@ -1,4 +1,4 @@
-//! Checks who sends a message, on its octets as they were received.
+//! Authenticates the sender of a message, using its octets as received.
 //!
 //! | when | what | file |
 //! |---|---|---|
@@ -8,9 +8,9 @@
 //! | | what follows from that | `judgement`, `results`, `health` |
 //!
 //! Invariants
-//! - Where the DNS gives no answer, no check fails. That alone leads neither to Junk nor to a refusal.
-//! - `limits` bounds the look-ups and the time of a message. Its body is read once at most.
-//! - The verifiers of `mail_auth` are not used. They need the whole message in memory, and a DNS client of their own.
+//! - A DNS failure makes no check fail. By itself it leads neither to Junk nor to a refusal.
+//! - `limits` bounds the lookups and the time per message. The body is read at most once.
+//! - The verifiers of `mail_auth` are not used: they need the whole message in memory, and their own DNS client.
 //!
 //! Must not know: the recipients.
 
@@ -79,7 +79,7 @@ impl Pending {
     }
 }
 
-/// What other steps may believe of a message.
+/// The identity of a message that other steps may trust.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Identity {
     /// `None` unless From clearly names one domain.
@@ -91,9 +91,9 @@ pub struct Identity {
 }
 
 impl Senders {
-    /// `name` stands in our results. Blocks while it reads the machine's files.
+    /// `name` is the authserv-id in our results. Blocks while it reads the machine's files.
     pub fn new(config: &InboundConfig, name: Domain) -> Self {
-        // A client of its own: questions that strangers cause must not take the places of those for mail that leaves.
+        // Use a separate DNS client, so that queries caused by inbound mail cannot starve those for outbound mail.
         Self::with(Box::new(Resolver::new(&config.resolvers)), config, name)
     }
 
@@ -107,7 +107,7 @@ impl Senders {
         }))
     }
 
-    /// For the bytes of one message, on their way to the store.
+    /// Returns the filter that removes forged results from one message on its way to the store.
     pub fn forgeries(&self) -> Forgeries {
         Forgeries::new(self.0.name.clone())
     }
@@ -130,7 +130,7 @@ impl Senders {
         }
     }
 
-    /// Ends the checks for a message that is whole.
+    /// Finishes the checks for a complete message.
     pub async fn judge(&self, pending: Pending, envelope: &Envelope, content: &Content) -> (Identity, Vec<Finding>) {
         let site = &*self.0;
         // Without its results the client would pass for a relay.
@@ -143,7 +143,7 @@ impl Senders {
         (judgement::identity(&evidence, &envelope.sender), findings)
     }
 
-    /// What an administrator has to look at, one line for each.
+    /// Returns one line for each problem that needs an administrator.
     pub fn troubles(&self) -> Vec<String> {
         self.0.health.troubles()
     }

@@ -1,4 +1,4 @@
-//! What one check says, in the words of RFC 8601 section 2.7.
+//! The result of one check, in the terms of RFC 8601 section 2.7.
 
 use super::lookups::Unknown;
 

@@ -11,7 +11,7 @@ use super::outcome::{Checked, Outcome};
 
 pub(super) const NAME: &str = "Authentication-Results";
 
-/// Our field, with its line end. Of a stranger's text it has only checked domain names.
+/// Builds our field, with its line end. The only untrusted text in it is validated domain names.
 pub(super) fn field(our_name: &Domain, evidence: &Evidence) -> String {
     let of = |property, domain: Option<&Domain>| domain.map_or_else(String::new, |it| format!(" {property}={it}"));
     let mut field = format!("{NAME}: {our_name}");
@@ -62,8 +62,8 @@ fn statement(method: &str, checked: Checked, properties: &str) -> String {
     }
 }
 
-/// What stands between the semicolons of a field, as words in lower case, without comments and quotes. The last entry is what
-/// follows the last semicolon.
+/// Splits a field at its semicolons into lower-case words, without comments and quotes. The last entry is the text after the last
+/// semicolon.
 pub(super) fn statements(value: &[u8]) -> Vec<Vec<String>> {
     let (mut statements, mut words, mut word) = (Vec::new(), Vec::new(), String::new());
     let (mut comments, mut is_quoted) = (0_usize, false);

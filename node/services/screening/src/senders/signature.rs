@@ -1,7 +1,7 @@
 //! One signature in a header field, and its key: what DKIM (RFC 6376, 8301, 8463) and ARC (RFC 8617) have in common.
 //!
-//! Invariant: a signature passes only if it covers From and the whole body. `l=` is ignored, since anybody could add to a body of
-//! which it leaves out the end. It does not pass if somebody has put a second Subject, To or the like above the signed one.
+//! Invariant: a signature passes only if it covers From and the whole body. `l=` is ignored, since anybody could append to a body
+//! whose end is not signed. A signature does not pass if a second Subject, To or similar field was added above the signed one.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -27,14 +27,14 @@ pub(super) struct Signature<'a> {
     pub(super) selector: Domain,
 }
 
-/// What a signature says of the body. It counts once the signature of the header is verified.
+/// The body hash that a signature claims. It counts once the header signature is verified.
 pub(super) struct BodyClaim {
     pub(super) form: Form,
     hash: Vec<u8>,
 }
 
 impl<'a> Signature<'a> {
-    /// `None` if the field does not say whose it is.
+    /// Returns `None` if the field lacks a valid domain or selector.
     pub(super) fn read(field: Field<'a>) -> Option<Self> {
         let tags = str::from_utf8(field.value).ok()?;
         let name = |of| Domain::new(&tag(tags, of)?).ok();
@@ -192,7 +192,7 @@ fn named<'a>(header: impl Iterator<Item = &'a Field<'a>>, names: &str) -> Vec<Fi
     names.split(':').filter_map(take).collect()
 }
 
-/// Those of header and body, by the tag `c=`.
+/// Parses the header and body canonicalization from the tag `c=`.
 fn forms(tag: Option<&str>) -> Option<(Form, Form)> {
     let tag = tag.unwrap_or("simple").to_ascii_lowercase();
     let (header, body) = tag.split_once('/').unwrap_or((&tag, "simple"));

@@ -1,4 +1,4 @@
-//! The notices that a sender has asked for about a delivery that had to wait.
+//! The DSNs that a sender requested for a queued delivery.
 
 use mail_model::Notify;
 

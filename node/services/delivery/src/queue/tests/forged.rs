@@ -1,4 +1,4 @@
-//! Notices to senders whom anybody may have named.
+//! DSNs to senders that may be forged.
 
 use mail_message::Received;
 

@@ -1,4 +1,5 @@
-//! Fetches a policy of MTA-STS over HTTPS (RFC 8461 section 3.3): with a valid certificate, without redirects, within bounds.
+//! Fetches an MTA-STS policy over HTTPS (RFC 8461 section 3.3). Requires a valid certificate, follows no redirects, and limits
+//! the size.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -63,8 +64,8 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
         while let Some(piece) = pieces.next().await {
             match piece {
                 Ok(piece) => text.extend_from_slice(&piece),
-                // Simple servers just close the connection, without ending TLS. No policy would mean clear text, so whole lines
-                // count: to cut a policy between lines makes it no weaker.
+                // Simple servers close the connection without a TLS shutdown. Having no policy would allow clear text, so accept
+                // complete lines: a policy truncated between lines is no weaker.
                 Err(_) if !has_length && text.ends_with(b"\n") => break,
                 Err(error) => return Err(error.into()),
             }

@@ -1,7 +1,7 @@
-//! MTA-STS (RFC 8461): finds the policies of domains, and keeps them in the node's state directory.
+//! MTA-STS (RFC 8461): fetches the policies of domains, and caches them in the node's state directory.
 //!
-//! Invariant: a policy holds until its `max_age` is over, or a newer one has been fetched. No failure of the DNS or of a fetch
-//! ends it, nor does a restart.
+//! Invariant: a policy stays valid until its `max_age` expires or a newer one is fetched. It survives DNS failures, fetch
+//! failures and restarts.
 
 mod fetch;
 mod policy;
@@ -32,14 +32,14 @@ const FILE: &str = "mta-sts.json";
 /// By domain.
 type Kept = BTreeMap<String, Policy>;
 
-/// See the module.
+/// The persistent cache of MTA-STS policies.
 pub(super) struct Policies {
     state_dir: PathBuf,
     resolver: Resolver,
     tls: Tls,
     kept: Mutex<Kept>,
     is_saved: AtomicBool,
-    /// What came of the last fetch for a domain and id.
+    /// The result of the last fetch for a domain and policy id.
     fetched: Memo<(Domain, String), Result<Option<Policy>, NoAnswer>>,
     fetches: Semaphore,
 }
@@ -51,7 +51,7 @@ impl Policies {
         let read = fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?));
         let kept = read.unwrap_or_else(|error| {
             if error.kind() != io::ErrorKind::NotFound {
-                tracing::warn!(path = %path.display(), %error, "the node fetches all policies of MTA-STS anew");
+                tracing::warn!(path = %path.display(), %error, "failed to read the MTA-STS cache, will fetch all policies again");
             }
             Kept::new()
         });
@@ -66,8 +66,8 @@ impl Policies {
         }
     }
 
-    /// The policy of `domain`, if it has one in the mode `enforce`.
-    /// If none is kept and none can be fetched, for whatever reason, the domain counts as having none (RFC 8461 3.3).
+    /// Returns the policy of `domain`, if it has one in mode `enforce`. If none is cached and the fetch fails for any reason, the
+    /// domain counts as having none (RFC 8461 3.3).
     pub(super) async fn enforced_by(&self, domain: &Domain) -> Option<Arc<Policy>> {
         let kept = self
             .kept()
@@ -85,7 +85,7 @@ impl Policies {
         policy.filter(|policy| policy.is_enforced).map(Arc::new)
     }
 
-    /// Writes the file, if a policy has come since the last time.
+    /// Writes the cache file if a policy was fetched since the last write.
     pub(super) async fn tidy(&self) {
         self.fetched.tidy();
         if self.is_saved.swap(true, Ordering::Relaxed) {
@@ -95,7 +95,7 @@ impl Policies {
         let (dir, kept) = (self.state_dir.clone(), self.kept().clone());
         let write = move || write_private(&dir, FILE, &serde_json::to_string(&kept)?);
         if let Ok(Err(error)) = tokio::task::spawn_blocking(write).await {
-            tracing::warn!("a restart would forget new policies of MTA-STS: {error:#}");
+            tracing::warn!("failed to write the MTA-STS cache, a restart would lose new policies: {error:#}");
         }
     }
 
@@ -159,5 +159,5 @@ impl Policies {
 
 fn note_failure(domain: &Domain, error: &anyhow::Error) {
     metrics::counter!("holdfast_outbound_sts_failures_total").increment(1);
-    tracing::info!(%domain, error = ?format!("{error:#}"), "the policy of MTA-STS cannot be fetched");
+    tracing::info!(%domain, error = ?format!("{error:#}"), "failed to fetch the MTA-STS policy");
 }

@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::courier::limits::{POLICY_HOSTS_MAX, POLICY_KEPT_MAX, POLICY_REFRESHED_AFTER};
 
-/// The policy of one domain. A node's state directory keeps it in this form.
+/// The policy of one domain, as stored in a node's state directory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Policy {
-    /// What the record said when the policy was fetched.
+    /// The id in the TXT record when the policy was fetched.
     pub(super) id: String,
     pub(super) fetched_ms: u64,
     max_age_s: u64,
@@ -72,7 +72,7 @@ impl Policy {
         self.age(now_ms).as_secs() < self.max_age_s
     }
 
-    /// Whether it is too young to be fetched again. A policy that is renewed before its end leaves an attacker no gap.
+    /// Whether the policy needs no refresh yet. Refreshing before expiry leaves no gap for an attacker.
     pub(super) fn is_fresh(&self, now_ms: u64) -> bool {
         self.age(now_ms) < POLICY_REFRESHED_AFTER.min(Duration::from_secs(self.max_age_s / 2))
     }

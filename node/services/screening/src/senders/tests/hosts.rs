@@ -1,4 +1,4 @@
-//! The name of a client, block lists, and what an administrator hears of their errors.
+//! The name of a client, block lists, and how their errors are reported.
 
 use cluster_config::{BlockAction, BlockList, Networks};
 use node_base::worker::Worker;

@@ -1,4 +1,4 @@
-//! DKIM and ARC: what a signature has to be, and whose word counts.
+//! DKIM and ARC: the requirements for a signature, and which forwarders are trusted.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::signature::{Ed25519KeyPair, KeyPair};
