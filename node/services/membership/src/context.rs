@@ -157,7 +157,7 @@ fn clock_ailment(clock: ClockStatus) -> Option<String> {
     let by = seconds(clock.ahead_ms);
     clock
         .is_off
-        .then(|| format!("its clock is {by} next to the other nodes'; it does not lead until it is set right"))
+        .then(|| format!("its clock is {by} relative to the other nodes; it does not lead until the clock is corrected"))
 }
 
 #[cfg(test)]

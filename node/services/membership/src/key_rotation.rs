@@ -154,12 +154,12 @@ impl KeyKeeper {
                 let failure = self.enter(&keys, &openers[0], keyrings[0]).await.err();
                 let lasting = failure.filter(|_| entering.elapsed() >= KEY_ENTERED_WITHIN);
                 lasting.map(|error| {
-                    format!("the directory does not take its key, so the former one still counts: {error}")
+                    format!("it cannot register its key in the directory, so the former key is still valid: {error}")
                 })
             }
             KeyStep::Forget | KeyStep::Renew => {
                 let failure = self.replace(keys, step, now_s).await.err();
-                failure.map(|error| format!("it cannot renew its key, and tries again: {error:#}"))
+                failure.map(|error| format!("it cannot renew its key, and will retry: {error:#}"))
             }
             KeyStep::Outdated => {
                 self.warn(Some(format!("its key no longer counts: {}", remedy(name, dir))));

@@ -1,4 +1,4 @@
-//! Taking connections from one port, one after the other, until the node stops.
+//! Accepts connections on one port until the node stops.
 
 use std::io::{self, Write};
 use std::net::SocketAddr;
@@ -15,12 +15,12 @@ enum Socket {
     Tcp(TcpListener),
     Unix {
         listener: UnixListener,
-        /// Goes with it.
+        /// Removes the socket file on drop.
         _file: SocketFile,
     },
 }
 
-/// A connection that came in.
+/// An accepted connection.
 pub enum Stream {
     Tcp(TcpStream),
     Unix(UnixStream),
@@ -48,7 +48,7 @@ impl Acceptor {
         Self { name, socket, stopping }
     }
 
-    /// What it is called in traces and metrics.
+    /// The name of the listener in logs and metrics.
     pub fn name(&self) -> &'static str {
         self.name
     }
@@ -58,17 +58,17 @@ impl Acceptor {
         loop {
             let accepted = tokio::select! {
                 biased;
-                // The sender of a node that is gone counts as a stop, too.
+                // A dropped sender also counts as a stop.
                 _ = self.stopping.wait_for(|stopping| *stopping) => return None,
                 accepted = self.socket.accept() => accepted,
             };
             match accepted {
                 Ok(accepted) => return Some(accepted),
-                // The client went away before we came to it.
+                // The client disconnected before the accept.
                 Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => {}
                 Err(error) => {
                     metrics::counter!("holdfast_accept_errors_total", "listener" => self.name).increment(1);
-                    tracing::warn!(listener = self.name, %error, "a connection cannot be accepted");
+                    tracing::warn!(listener = self.name, %error, "failed to accept a connection");
                     sleep(ACCEPT_PAUSE).await;
                 }
             }
@@ -81,7 +81,7 @@ impl Socket {
         match self {
             Self::Tcp(listener) => {
                 let (stream, from): (_, SocketAddr) = listener.accept().await?;
-                // Replies are small and clients wait for each; without the option they only come later.
+                // Replies are small and clients wait for each. If setting the option fails, they only arrive later.
                 let _ = stream.set_nodelay(true);
                 Ok((Stream::Tcp(stream), Peer::Ip(from.ip())))
             }
@@ -94,9 +94,9 @@ impl Socket {
 }
 
 impl Stream {
-    /// Says one line, if there is room for it at once, and ends the connection.
+    /// Writes one line if that does not block, and closes the connection.
     pub fn turn_away(self, line: &str) {
-        // Best effort: a client that does not take the line sees the connection end.
+        // Best effort: a client that misses the line still sees the connection close.
         let _ = match self {
             Self::Tcp(stream) => stream.into_std().and_then(|mut stream| stream.write(line.as_bytes())),
             Self::Unix(stream) => stream.into_std().and_then(|mut stream| stream.write(line.as_bytes())),

@@ -1,16 +1,16 @@
-//! Which connections get a place. A stranger is a client that has not logged in and is not trusted.
+//! Admission control for connections. In this table an anonymous client is one that has not logged in and is not trusted.
 //!
-//! | what is full | a further connection |
+//! | limit reached | a further connection |
 //! |---|---|
-//! | the rate of a host, site or provider; the places of a host | is refused |
-//! | the places of a site or provider | displaces the oldest stranger of that network |
-//! | the places of the node | displaces the oldest stranger, and is refused if there is none |
-//! | the places of an account | cannot log in |
+//! | the rate of a host, site or provider; the connections of a host | is refused |
+//! | the connections of a site or provider | displaces the oldest anonymous client of that network |
+//! | the connections of the node | displaces the oldest anonymous client, and is refused if there is none |
+//! | the connections of an account | cannot log in |
 //!
 //! Invariants
-//! - A connection counts until its ticket is dropped or it is displaced. Only strangers are displaced.
+//! - A connection counts until its ticket is dropped or it is displaced. Only anonymous clients are displaced.
 //! - A refused connection costs its client nothing, and displaces nobody.
-//! - A log-in frees the place and the rate of the client's networks: many people can share one address.
+//! - A login refunds the slot and the rate charge of the client's networks, because many users can share one address.
 
 #[cfg(test)]
 mod tests;
@@ -30,7 +30,7 @@ use crate::limits::{
     ADMIN_CONNECTIONS_PER_CLIENT_MAX, VOUCHED_HOSTS_MAX,
 };
 
-/// What is allowed.
+/// The connection limits of a listener.
 #[derive(Clone, Debug)]
 pub struct AdmissionLimits {
     pub total_max: usize,
@@ -65,7 +65,7 @@ impl AdmissionLimits {
         Self { client_max, ..self }
     }
 
-    /// For a port where clients are not told apart.
+    /// For a port without per-client limits.
     pub fn total(total_max: usize) -> Self {
         Self {
             total_max,
@@ -89,16 +89,16 @@ const STRANGERS: Set = Set::Of(Payer::Strangers);
 
 /// One connection.
 struct Place {
-    /// Who it was before any log-in. A balancer is trusted until it has named its client.
+    /// The client before any login. A load balancer is trusted until it has named its client.
     client: Client,
-    /// Whether its networks are still charged for it in the rate.
+    /// Whether the connection is still charged to the rate limits of its networks.
     is_charged: bool,
     sets: Vec<Set>,
     cutter: Arc<Cutter>,
 }
 
 struct Counts {
-    /// By their numbers, which rise.
+    /// Indexed by connection number. Numbers increase.
     places: HashMap<u64, Place>,
     next: u64,
     /// Includes those of displaced connections whose sessions have not ended yet.
@@ -121,13 +121,13 @@ impl Inner {
     }
 }
 
-/// See the module. Cheap to clone; clones count together.
+/// Counts connections and enforces their limits. Cheap to clone; clones share the counts.
 #[derive(Clone)]
 pub struct Admission {
     inner: Arc<Inner>,
 }
 
-/// The right to one connection.
+/// The permit for one connection.
 pub struct Ticket {
     inner: Arc<Inner>,
     number: u64,
@@ -150,15 +150,15 @@ impl Admission {
         }
     }
 
-    /// Takes a connection in, or not.
+    /// Admits a connection, or returns `None` if a limit is reached.
     pub fn admit(&self, peer: Peer) -> Option<Ticket> {
         self.admit_unnamed().filter(|ticket| ticket.name(peer))
     }
 
-    /// Takes a connection in whose client is not known yet, or not.
+    /// Admits a connection whose client is not known yet, or returns `None` if the node is full.
     pub fn admit_unnamed(&self) -> Option<Ticket> {
         let (mut counts, total_max) = (self.inner.counts(), self.inner.limits.total_max);
-        // The node has two file descriptors for each place.
+        // The node has two file descriptors for each connection slot.
         if counts.places.len() - counts.len(STRANGERS) >= total_max || counts.tickets / 2 >= total_max {
             return None;
         }
@@ -219,7 +219,7 @@ impl Ticket {
         let Some(host) = client.payers().next() else {
             return true;
         };
-        // Also before a refusal: a program that tries again and again must not use up the rate of its neighbours.
+        // Refund even if the login is refused: a client that keeps retrying must not use up the rate of its neighbours.
         if std::mem::take(&mut place.is_charged) {
             counts.rate.refund(client.payers().skip(usize::from(counts_host)));
         }
@@ -235,8 +235,8 @@ impl Ticket {
         true
     }
 
-    /// The client is known without an account, by its certificate for example. Its connection is never displaced, and
-    /// neither are later ones of its host. The limits of one host still apply.
+    /// Marks the client as authenticated without an account, for example by its certificate. Neither this connection nor later
+    /// ones from its host are displaced. The per-host limits still apply.
     pub fn vouch(&self) {
         let mut counts = self.inner.counts();
         let place = counts.places.get(&self.number);

@@ -1,7 +1,7 @@
-//! The certificates that mail programs and browsers see, and which of them a client gets for the name that it asks for (SNI).
+//! The certificates that mail clients and browsers see, selected by the name that the client asks for (SNI).
 //!
-//! One is in files: the site's own, or else that of the cluster's CA. The node reads it at its start and at each SIGHUP. The others
-//! were ordered by ACME, and come first.
+//! One certificate comes from files: the site's own, or else that of the cluster's CA. The node reads it at startup and at each
+//! SIGHUP. The others were ordered by ACME, and take precedence.
 //!
 //! Invariant: a new certificate ends no session, and a reload that fails changes nothing.
 //!
@@ -28,7 +28,7 @@ use rustls::sign::CertifiedKey;
 #[derive(Clone, Debug)]
 pub struct Identity {
     pub certified: Arc<CertifiedKey>,
-    /// When it ends, in milliseconds since 1970.
+    /// When it expires, in milliseconds since 1970.
     pub end_ms: u64,
 }
 
@@ -50,7 +50,7 @@ impl Identity {
         Self::new(chain, PrivateKeyDer::Pkcs8(key.into()))
     }
 
-    /// Whether clients take it for this name.
+    /// Whether the certificate is valid for this name.
     pub fn covers(&self, name: &str) -> bool {
         let leaf = self.certified.end_entity_cert().and_then(ParsedCertificate::try_from);
         let asked = leaf.ok().zip(ServerName::try_from(name).ok());
@@ -58,7 +58,7 @@ impl Identity {
     }
 }
 
-/// See the module.
+/// Selects the certificate for each TLS handshake with a client.
 #[derive(Debug)]
 pub struct ServiceCertificate {
     files: CertificateFiles,
@@ -77,7 +77,7 @@ struct Choice {
 }
 
 impl Choice {
-    /// `None` if no certificate covers the name. One that has ended is the last resort.
+    /// Returns `None` if no certificate covers the name. An expired one is the last resort.
     fn covering(&self, name: &str, now_ms: u64) -> Option<&Identity> {
         let ordered = self.ordered.get(name);
         let is_valid = |identity: &&Identity| now_ms < identity.end_ms;
@@ -92,7 +92,7 @@ impl ServiceCertificate {
     /// Reads the files. Blocks.
     ///
     /// # Errors
-    /// When they allow no TLS.
+    /// When the files are unusable for TLS.
     pub fn load(files: CertificateFiles, names: Vec<Domain>, is_ordering: bool) -> anyhow::Result<Arc<Self>> {
         let choice = RwLock::new(Choice {
             from_files: read(&files, &names, is_ordering)?,
@@ -116,12 +116,12 @@ impl ServiceCertificate {
         Ok(())
     }
 
-    /// Shows these ordered certificates from now on, each for its name, and no others.
+    /// Replaces the set of ordered certificates. Each is served for its name.
     pub fn set_ordered(&self, ordered: BTreeMap<String, Identity>) {
         self.choice_mut().ordered = ordered;
     }
 
-    /// TLS that always shows the current certificates. Blocks.
+    /// Returns a TLS configuration that always serves the current certificates. Blocks.
     ///
     /// # Errors
     /// As [`Self::load`].
@@ -131,7 +131,7 @@ impl ServiceCertificate {
         Ok(config)
     }
 
-    /// What a client gets that asks for this name, in lower case, or for none.
+    /// Returns the certificate for a client that asks for this name (in lower case), or for no name.
     pub fn for_name(&self, name: Option<&str>) -> Identity {
         let (choice, now_ms) = (self.choice(), now_ms());
         if choice.ordered.is_empty() {
@@ -142,7 +142,7 @@ impl ServiceCertificate {
         found.unwrap_or(&choice.from_files).clone()
     }
 
-    /// When the first of the certificates ends that clients get for the names of the service.
+    /// Returns the earliest expiry of the certificates served for the names of the service.
     pub fn end(&self) -> SystemTime {
         let ends = self.names.iter().map(|name| self.for_name(Some(name.as_str())).end_ms);
         UNIX_EPOCH + Duration::from_millis(ends.min().unwrap_or(0))
@@ -170,14 +170,14 @@ impl ResolvesServerCert for ServiceCertificate {
     }
 }
 
-/// Takes a certificate even if mail programs will complain about it: other servers deliver without looking.
+/// Accepts a certificate even if mail clients will complain about it: other servers deliver without verifying it.
 fn read(files: &CertificateFiles, names: &[Domain], is_ordering: bool) -> anyhow::Result<Identity> {
     let checked = check_service_certificate(files, names, SystemTime::now());
     for problem in checked.err().into_iter().flatten() {
         if problem.is_fatal() {
             return Err(problem.into());
         } else if !is_ordering {
-            tracing::error!(%problem, "mail programs will not trust this node");
+            tracing::error!(%problem, "mail clients will not trust this node");
         }
     }
     let (chain, key) = files.read()?;

@@ -1,8 +1,8 @@
-//! A client's connection: TCP or a unix socket, in clear or under TLS, which it may take up in the middle.
+//! A client connection: TCP or a unix socket, in plaintext or with TLS. It can upgrade to TLS mid-stream.
 //!
-//! Invariant: after [`Connection::start_tls`] nothing that was read in clear is left to be read.
+//! Invariant: after [`Connection::start_tls`] no buffered plaintext is left to read.
 //!
-//! Must not know: what is said on it.
+//! Must not know: the protocol that it carries.
 
 mod binding;
 mod ending;
@@ -31,7 +31,7 @@ trait Duplex: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
 
 impl<S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
 
-/// Who is at the other end.
+/// The remote end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Peer {
     /// A client over TCP.
@@ -51,11 +51,11 @@ impl Peer {
     }
 }
 
-/// See the module.
+/// A client connection with optional TLS.
 pub struct Connection {
-    /// Its place at the listener. The first field: the place is free before the client sees the stream end.
+    /// Its admission ticket. Declared first, so that the slot is released before the client sees the stream close.
     ticket: Option<Ticket>,
-    /// `None` only while TLS is being taken up.
+    /// `None` only during the TLS handshake.
     stream: Option<Box<dyn Duplex>>,
     peer: Peer,
     tls: Option<Arc<ServerConfig>>,
@@ -68,7 +68,7 @@ pub struct Connection {
 }
 
 impl Connection {
-    /// A connection in clear. `tls` is what [`Connection::start_tls`] will offer; `None` where it must not.
+    /// Wraps a plaintext stream. [`Connection::start_tls`] uses `tls`; `None` forbids the upgrade.
     #[must_use]
     pub fn plain<S>(stream: S, peer: Peer, tls: Option<Arc<ServerConfig>>) -> Self
     where
@@ -86,7 +86,7 @@ impl Connection {
         }
     }
 
-    /// A connection that speaks TLS from its first byte on. Whoever calls bounds the time.
+    /// Wraps a stream with implicit TLS. The caller must apply a timeout.
     ///
     /// # Errors
     /// When the handshake fails.
@@ -99,13 +99,13 @@ impl Connection {
         Ok(connection)
     }
 
-    /// Who is at the other end.
+    /// Returns the remote end.
     #[must_use]
     pub fn peer(&self) -> Peer {
         self.peer
     }
 
-    /// Whether nobody between can read along.
+    /// Whether the connection is encrypted.
     #[must_use]
     pub fn is_secure(&self) -> bool {
         self.is_secure
@@ -116,7 +116,7 @@ impl Connection {
         self.bindings.as_deref()
     }
 
-    /// Holds a place for as long as the connection lives.
+    /// Holds the admission ticket for the lifetime of the connection.
     pub fn with_ticket(mut self, ticket: Ticket) -> Self {
         self.ticket = Some(ticket);
         self
@@ -133,10 +133,10 @@ impl Connection {
         self.tls.is_some() && !self.is_secure
     }
 
-    /// Takes TLS up. The caller has sent everything, and drops what it has read.
+    /// Upgrades to TLS. The caller must have sent everything, and must discard its buffered input.
     ///
     /// # Errors
-    /// When there is no certificate to offer, or the handshake fails; the connection is of no use then.
+    /// When there is no certificate to offer, or the handshake fails. The connection is then unusable.
     pub async fn start_tls(&mut self) -> io::Result<()> {
         let tls = self
             .tls
@@ -146,18 +146,18 @@ impl Connection {
         let stream = self.stream.take().ok_or(io::ErrorKind::NotConnected)?;
         let handshake = async {
             let begun = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
-            // A finished session does not tell which certificate it has shown.
+            // A completed handshake does not expose which certificate was served.
             let certificate = tls.cert_resolver.resolve(begun.client_hello());
             let stream = begun.into_stream(tls).await?;
             let bindings = Bindings::of(stream.get_ref().1, certificate);
             io::Result::Ok((Box::new(stream), bindings))
         };
-        // Boxed, so that the task does not keep the room of the handshake for as long as it lives.
+        // Boxed, so that the task does not hold the memory of the handshake for its whole lifetime.
         let (stream, bindings) = Box::pin(handshake).await?;
         self.stream = Some(stream);
         self.bindings = bindings.map(Box::new);
         self.is_secure = true;
-        // The client may have had the last word of the handshake.
+        // The client may have sent the last message of the handshake.
         self.owes_ack = true;
         Ok(())
     }
@@ -205,10 +205,10 @@ impl Connection {
         Ok(())
     }
 
-    /// Ends it in order, so that the client gets what was sent.
+    /// Shuts the connection down gracefully, so that the client receives what was sent.
     pub async fn close(&mut self) {
         if let Ok(stream) = self.stream() {
-            // It may be broken already; there is nobody left to tell.
+            // Ignore errors: the connection may already be broken.
             let _ = stream.shutdown().await;
         }
     }

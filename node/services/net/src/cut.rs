@@ -1,4 +1,4 @@
-//! A stream that fails once its connection has lost its place. The session then cleans up as after any broken connection.
+//! A stream that fails once its connection is displaced. The session then cleans up as after any broken connection.
 
 use std::io;
 use std::pin::Pin;
@@ -11,7 +11,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use crate::connection::{OnSocket, Socket};
 
-/// Cuts one stream off.
+/// Aborts one stream.
 #[derive(Default)]
 pub struct Cutter {
     is_cut: AtomicBool,
@@ -38,7 +38,7 @@ impl Cutter {
     }
 }
 
-/// See the module.
+/// A stream that a [`Cutter`] can abort.
 pub struct Cuttable<S> {
     pub stream: S,
     pub(crate) cutter: Arc<Cutter>,

@@ -25,10 +25,10 @@ use tokio::time::timeout;
 
 use crate::limits::{ADMIN_CALL_WITHIN, ADMIN_HEAD_WITHIN};
 
-/// What our requests say in User-Agent. Web firewalls refuse requests without one.
+/// The User-Agent of our requests. Web firewalls refuse requests without one.
 pub const PRODUCT: &str = concat!("holdfast/", env!("CARGO_PKG_VERSION"));
 
-/// Answers the request of a connection. Ends in time whatever the client does.
+/// Serves the one request of a connection. Timeouts apply, whatever the client does.
 pub async fn serve<S>(stream: S, router: Router)
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
@@ -40,8 +40,8 @@ where
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
     match timeout(ADMIN_CALL_WITHIN, connection).await {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => tracing::debug!(%error, "an HTTP connection broke off"),
-        Err(_) => tracing::debug!("an HTTP connection took too long and was cut off"),
+        Ok(Err(error)) => tracing::debug!(%error, "an HTTP connection failed"),
+        Err(_) => tracing::debug!("an HTTP connection timed out"),
     }
 }
 
@@ -65,7 +65,7 @@ pub fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> anyhow::
     Ok(Client::builder(TokioExecutor::new()).build(builder.https_only().enable_http1().build()))
 }
 
-/// Header fields and body of the document at `url`, by [`https_client`]. It follows no redirect. Whoever calls bounds the time.
+/// Fetches the headers and body at `url` with [`https_client`]. Follows no redirect. The caller must apply a timeout.
 pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> anyhow::Result<(HeaderMap, Bytes)> {
     let client = spawn_blocking(move || https_client(root.as_deref())).await??;
     let request = Request::get(url).header(USER_AGENT, PRODUCT);
@@ -77,7 +77,7 @@ pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> any
     Ok((head.headers, body.to_bytes()))
 }
 
-/// Posts a form to `url`, by [`https_client`], and returns the status and the JSON body of the answer. Whoever calls bounds the time.
+/// Posts a form to `url` with [`https_client`], and returns the status and the JSON body. The caller must apply a timeout.
 pub async fn post_form(
     url: &str,
     root: Option<PathBuf>,

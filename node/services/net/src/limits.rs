@@ -2,47 +2,47 @@
 
 use std::time::Duration;
 
-/// How long a client may take for its handshake.
+/// Timeout for a client's handshake.
 pub const HANDSHAKE_WITHIN: Duration = Duration::from_secs(20);
-/// Largest header by which a balancer names its client, fields behind the addresses included. Those that are in use,
-/// certificates of clients left out, stay below a quarter of it.
+/// Maximum size of a PROXY header, including the TLV fields after the addresses. Headers in practical use stay below a quarter of
+/// this, unless they carry client certificates.
 pub const PROXY_HEADER_BYTES_MAX: usize = 4 << 10;
-/// How long a balancer may take for it. It is the first that it sends, and nothing goes back before.
+/// Timeout for the PROXY header. A load balancer sends it first, without waiting for the node.
 pub const PROXY_HEADER_WITHIN: Duration = Duration::from_secs(5);
-/// Connections that the kernel keeps while we are busy.
+/// The listen backlog: connections that the kernel queues until they are accepted.
 pub const BACKLOG: u32 = 1_024;
-/// Pause after a failed accept, such as for want of file descriptors: others may close some meanwhile.
+/// Pause after a failed accept, for example when file descriptors run out. Some may be closed meanwhile.
 pub const ACCEPT_PAUSE: Duration = Duration::from_millis(200);
 /// Bytes taken from a socket at a time.
 pub const SOCKET_READ_BYTES: usize = 16 << 10;
-/// How long a node waits for an answer of the DNS.
+/// Timeout for a DNS query.
 pub const QUESTION_WITHIN: Duration = Duration::from_secs(10);
-/// Questions to the DNS that a node has open at once. Each needs up to four descriptors for each resolver that it asks.
+/// Maximum concurrent DNS queries of a node. Each needs up to four descriptors for each resolver that it asks.
 pub const QUESTIONS_MAX: usize = 1_024;
-/// Those of them that are not slow yet. A larger burst would overflow the socket of the resolver.
+/// Maximum concurrent DNS queries that are not slow yet. A larger burst would overflow the socket of the resolver.
 pub const QUESTIONS_FRESH_MAX: usize = 128;
-/// Time after which a question is slow, and leaves its place to others: dead name servers must not delay living ones.
+/// After this time a query counts as slow and releases its permit, so that dead name servers do not delay working ones.
 pub const QUESTION_SLOW_AFTER: Duration = Duration::from_millis(250);
-/// Clients that are remembered for what they did lately, before those are looked for that can be forgotten. What is kept
-/// then is bounded by what a node admits within the time that one client's allowance takes to fill up.
+/// The size at which a rate limit table is first swept for evictable clients. What remains is bounded by the clients that a node
+/// admits within the refill time of one bucket.
 pub const CLIENTS_SWEPT_AT: usize = 1_024;
-/// A refusal of a client is told in the trace this often for each network, with how many there were meanwhile.
+/// Minimum interval between log lines about refusals for one network. Each line has the number of suppressed refusals.
 pub const REFUSALS_TOLD_EVERY: Duration = Duration::from_secs(60);
-/// Networks of which that is told within this time. Those of others are in the metrics only.
+/// Maximum number of networks logged within that interval. Refusals for other networks appear only in the metrics.
 pub const REFUSALS_NETWORKS_MAX: usize = 1_024;
-/// Connections of one account from one address. A program that watches every folder has one for each.
+/// Connections of one account from one address. A mail client that watches every folder has one for each.
 pub const ACCOUNT_CONNECTIONS_PER_CLIENT_MAX: usize = 256;
 /// Connections of one account from all addresses: a mailbox that some hundred people share.
 pub const ACCOUNT_CONNECTIONS_MAX: usize = 2_048;
-/// Hosts of administrators, or of LMTP clients, that a node remembers. Strangers never displace their connections.
+/// Hosts of administrators, or of LMTP clients, that a node remembers. Unauthenticated clients never displace their connections.
 pub const VOUCHED_HOSTS_MAX: usize = 32;
-/// Connections to the admin port at once. The first handshake of a new host has time until so many others have come.
+/// Concurrent connections to the admin port. A new host must complete its first handshake before this many others arrive.
 pub const ADMIN_CONNECTIONS_MAX: usize = 1_024;
-/// How long an administrator's tool may take for the head of a request.
+/// Timeout for the request headers from an administrator's tool.
 pub const ADMIN_HEAD_WITHIN: Duration = Duration::from_secs(10);
-/// How long one call may take, the longest check of an account included.
+/// Timeout for one call, including the longest check of an account.
 pub const ADMIN_CALL_WITHIN: Duration = Duration::from_secs(120);
-/// Connections of administrators that one address may have: the others must find a place.
+/// Admin connections from one address. The limit leaves slots for other addresses.
 pub const ADMIN_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
 
 const _: () = assert!(VOUCHED_HOSTS_MAX * ADMIN_CONNECTIONS_PER_CLIENT_MAX < ADMIN_CONNECTIONS_MAX);

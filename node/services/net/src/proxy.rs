@@ -1,10 +1,10 @@
-//! The header by which a balancer says for whom it connects: PROXY protocol, version 2.
+//! Parses the header in which a load balancer names its client: PROXY protocol, version 2.
 //!
 //! Invariants
-//! - Not one byte behind the header is read, so TLS or a protocol starts where it should.
-//! - A header is bounded in size and time. What is no header is told apart at its first wrong byte.
+//! - No byte after the header is read, so TLS or the protocol starts at the right position.
+//! - A header is bounded in size and time. A wrong signature is rejected at its first wrong byte.
 //!
-//! Must not know: which balancers may send one, and what is spoken behind it.
+//! Must not know: which load balancers may send one, and the protocol that follows it.
 
 use std::io;
 use std::net::IpAddr;
@@ -15,19 +15,19 @@ use tokio::time::timeout;
 
 use crate::limits::{PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN};
 
-/// By which version 2 is known. No protocol for mail starts like that, nor does TLS.
+/// The signature of version 2. Neither a mail protocol nor TLS starts like this.
 const SIGNATURE: &[u8; 12] = b"\r\n\r\n\0\r\nQUIT\n";
 /// The signature, a byte for version and command, one for family and transport, and two for the length of the rest.
 const HEAD_BYTES: usize = SIGNATURE.len() + 4;
 /// How version 1 starts.
 const TEXT: &[u8] = b"PROXY ";
-/// Version 2, for the balancer itself: a look at whether we are well.
+/// The version 2 LOCAL command: the load balancer's own connection, such as a health check.
 const LOCAL: u8 = 0x20;
 
-/// Why a connection of a balancer is of no use.
+/// Why a connection from a load balancer is rejected.
 #[derive(Debug, thiserror::Error)]
 pub enum ProxyError {
-    /// It was closed before it said a word, as looks at a port without a header are.
+    /// The connection closed before its first byte, as port checks without a header do.
     #[error("the connection ended without a header")]
     Nothing,
     #[error("the PROXY header is of version 1; have the balancer send version 2")]
@@ -46,8 +46,8 @@ pub enum ProxyError {
     Io(#[from] io::Error),
 }
 
-/// Reads the header that `balancer` starts with: the address of its client, or its own when it speaks for itself or does
-/// not say. A client on the balancer's own machine counts as the balancer, too, since its loopback is not ours.
+/// Reads the PROXY header from `balancer`, and returns the client's address. Returns the balancer's address if the header names
+/// no client. A loopback client also counts as the balancer, because that loopback is not ours.
 pub async fn client<S>(stream: &mut S, balancer: IpAddr) -> Result<IpAddr, ProxyError>
 where
     S: AsyncRead + Unpin,
@@ -57,7 +57,7 @@ where
     Ok(client.filter(|client| !client.is_loopback()).unwrap_or(balancer))
 }
 
-/// The whole header and nothing else.
+/// Reads exactly the header.
 async fn read<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, ProxyError> {
     let mut header = vec![0; HEAD_BYTES];
     let mut len = 0;
@@ -87,9 +87,9 @@ async fn read<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, ProxyErro
     Ok(header)
 }
 
-/// Whom a header names; `None` where the balancer speaks for itself or does not say.
+/// Returns the source address of a header; `None` for a LOCAL header or one without an address.
 fn source(header: &[u8]) -> Result<Option<IpAddr>, ProxyError> {
-    // Of what else it says then nothing counts, not even whether it is well formed.
+    // The rest of a LOCAL header is ignored, even if it is malformed.
     if header.get(SIGNATURE.len()) == Some(&LOCAL) {
         return Ok(None);
     }
@@ -148,7 +148,7 @@ mod tests {
         [&SIGNATURE[..], &[command, family], &len, rest].concat()
     }
 
-    /// What is made of `bytes`, and what is left to be read behind the header.
+    /// Returns the result of parsing `bytes`, and the bytes left unread after the header.
     async fn look(bytes: &[u8]) -> (Result<IpAddr, ProxyError>, Vec<u8>) {
         let (mut here, mut there) = tokio::io::duplex(1 << 20);
         there.write_all(bytes).await.unwrap();
@@ -214,7 +214,7 @@ mod tests {
         let text = refusal(b"PROXY TCP4 198.51.100.7 192.0.2.9 50000 993\r\n").await;
         assert!(text.contains("version 1"), "{text}");
         assert!(refusal(b"PROXY UNKNOWN\r\n").await.contains("version 1"));
-        // Nothing more comes of these, and the other side waits: a wrong byte has to do.
+        // The peer sends nothing more and waits, so one wrong byte must be enough.
         for start in [&b"\x16\x03\x01"[..], b"E", b"\r\n\r\nEHLO"] {
             let (mut here, mut there) = tokio::io::duplex(64);
             there.write_all(start).await.unwrap();
@@ -232,7 +232,7 @@ mod tests {
             (raw(0x21, 0x11, &[0; 11]), "malformed"),
             (raw(0x21, 0x21, &[0; 12]), "malformed"),
             (raw(0x21, 0x31, &[0; 12]), "malformed"),
-            // Over UDP, says the balancer, on a port for TCP.
+            // The header claims UDP on a TCP port.
             (raw(0x21, 0x12, &[1; 12]), "malformed"),
             (header_for("0.0.0.0", &[]), "no address of a client"),
             (header_for("224.0.0.1", &[]), "no address of a client"),

@@ -1,12 +1,12 @@
-//! Which refusals of clients are told in the trace: enough of them to act on, however many there are.
+//! Rate-limits the log lines about refused clients: enough to act on, however many refusals there are.
 //!
-//! Invariant: of each kind, one a minute for each network, and no more networks than [`REFUSALS_NETWORKS_MAX`].
+//! Invariant: one line per minute for each kind and network, for at most [`REFUSALS_NETWORKS_MAX`] networks.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::{Mutex, PoisonError};
 
-// Stops with the clock of a test.
+// Tests can pause this clock.
 use tokio::time::Instant;
 
 use crate::budget::Reached;
@@ -25,18 +25,18 @@ pub enum Refused {
 
 struct Told {
     at: Instant,
-    /// Refusals since, of which nothing was told.
+    /// The refusals suppressed since then.
     untold: u64,
 }
 
-/// See the module.
+/// Tracks when each kind of refusal was last logged for each network.
 #[derive(Default)]
 pub struct Refusals {
     told: Mutex<HashMap<(Refused, ClientNetwork), Told>>,
 }
 
 impl Refusals {
-    /// A client has reached a limit. Counts that in the metrics, and tells it in the trace if it is due.
+    /// Counts a reached limit in the metrics, and logs it unless the line is suppressed.
     pub fn report(&self, limit: Reached, client: IpAddr) {
         metrics::counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(1);
         if let Some(untold) = self.count(Refused::Limit(limit), client) {
@@ -44,7 +44,7 @@ impl Refusals {
         }
     }
 
-    /// Counts a refusal. When it is to be told: how many before it were not.
+    /// Counts a refusal. If it should be logged, returns the number of suppressed refusals before it.
     pub fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
         let (key, now) = ((refused, ClientNetwork::of(client, NetworkSize::Host)), Instant::now());
         let is_recent = |told: &Told| now.saturating_duration_since(told.at) < REFUSALS_TOLD_EVERY;

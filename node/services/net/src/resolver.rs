@@ -1,8 +1,9 @@
-//! The one way in which a node asks the DNS. It has no cache and no search list, and it validates nothing itself.
+//! The only DNS resolver of a node. It has no cache and no search list, and does no DNSSEC validation itself.
 //!
 //! Invariants
-//! - "There are no such records" is an [`Answer`]. "Nobody knows" is a [`NoAnswer`]. The second never becomes the first.
-//! - An answer is secure only if a resolver says so (the AD bit) that the cluster file names, or that is on this machine.
+//! - A negative response is an [`Answer`]. A failed lookup is a [`NoAnswer`], and never becomes a negative response.
+//! - An answer is secure only if it has the AD bit, and comes from a resolver that the cluster file names or that runs on this
+//!   machine.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::pin::pin;
@@ -19,36 +20,36 @@ use tokio::time::timeout;
 
 use crate::limits::{QUESTION_SLOW_AFTER, QUESTION_WITHIN, QUESTIONS_FRESH_MAX, QUESTIONS_MAX};
 
-/// See the module. Cheap to clone.
+/// A DNS stub resolver. Cheap to clone.
 #[derive(Clone)]
 pub struct Resolver(Arc<Inner>);
 
 struct Inner {
     servers: Client,
     is_recursive: bool,
-    /// Whether the AD bit of the servers counts.
+    /// Whether the AD bit of the servers is trusted.
     is_believed: bool,
     hosts_file: Hosts,
     open: Semaphore,
     fresh: Semaphore,
 }
 
-/// What the DNS has for one name and type.
+/// The DNS answer for one name and type.
 #[derive(Clone, Debug)]
 pub struct Answer {
-    /// The records of that type, behind any aliases. Maybe none.
+    /// The records of that type, after following any CNAME. May be empty.
     pub records: Vec<RData>,
     /// The name to which CNAME records lead, as [`text_of`] writes it.
     pub alias_of: Option<String>,
     /// False for NXDOMAIN.
     pub name_exists: bool,
-    /// Whether DNSSEC vouches for the records and the aliases. False if there are neither.
+    /// Whether DNSSEC authenticates the records and the aliases. False if there are neither.
     pub is_secure: bool,
-    /// How long it may be kept.
+    /// How long it may be cached.
     pub ttl: Duration,
 }
 
-/// Nobody knows. Ask again later.
+/// The lookup failed. Retry later.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoAnswer {
     /// The resolver has records, and their signatures are wrong or missing.
@@ -113,13 +114,13 @@ impl Resolver {
     /// # Errors
     /// When no server answers within [`QUESTION_WITHIN`], or all report a failure.
     pub async fn ask(&self, name: &str, kind: RecordType) -> Result<Answer, NoAnswer> {
-        // Such as one that a prefix has made too long.
+        // The name is invalid, for example because a prefix made it too long.
         let Some(query) = query(name, kind) else {
             return Ok(Answer::none(false, None));
         };
         let mut response = self.exchange(&query, false).await;
         if self.0.is_recursive && is_server_failure(&response) && self.answers_unchecked(&query).await {
-            // The failure may just have passed.
+            // The failure may have been transient.
             response = self.exchange(&query, false).await;
             if is_server_failure(&response) {
                 metrics::counter!("holdfast_dns_bogus_total").increment(1);
@@ -149,7 +150,8 @@ impl Resolver {
             .collect()
     }
 
-    /// A resolver that validates fails for bogus records, and answers once it is told not to check. That answer is thrown away.
+    /// Whether the query succeeds with checking disabled, as it does for bogus records at a validating resolver. The answer is
+    /// discarded.
     async fn answers_unchecked(&self, query: &Query) -> bool {
         self.exchange(query, true).await.is_ok()
     }

@@ -1,9 +1,9 @@
 //! The unix socket for LMTP: a file that other programs of the machine connect to.
 //!
 //! Invariants
-//! - Nobody can connect before mode and group of the file are right: it is bound first, and listened on later.
-//! - What is not a socket is never removed, and no socket that somebody listens on.
-//! - The file goes when the node stops, unless it is another's by then.
+//! - Nobody can connect before the mode and group of the file are set: the socket is bound first, and listens later.
+//! - A file that is not a socket is never removed, nor is a socket with a listener.
+//! - The node removes the file when it stops, unless another file has replaced it.
 
 use std::fs::{self, Metadata, Permissions};
 use std::io;
@@ -20,7 +20,7 @@ use crate::limits::BACKLOG;
 /// Who may deliver: the socket's user and group.
 const SOCKET_MODE: u32 = 0o660;
 
-/// A socket that is taken and not open yet.
+/// A socket that is bound but not listening yet.
 pub struct BoundUnix {
     socket: UnixSocket,
     file: SocketFile,
@@ -33,7 +33,7 @@ pub struct SocketFile {
     identity: (u64, u64),
 }
 
-/// Why a socket cannot be had.
+/// Why the socket cannot be opened.
 #[derive(Debug, thiserror::Error)]
 #[error("take the lmtp socket {}: {error}{}", path.display(), advice(error))]
 pub struct SocketError {
@@ -54,7 +54,7 @@ fn advice(error: &io::Error) -> &'static str {
 }
 
 impl BoundUnix {
-    /// Takes a socket, in the place of one that nobody listens on any more.
+    /// Binds the socket, replacing a stale one that has no listener.
     pub fn take(socket: &LmtpSocket) -> Result<Self, SocketError> {
         let LmtpSocket { path, group } = socket;
         bind(path, group.as_deref()).map_err(|error| SocketError {
@@ -63,7 +63,7 @@ impl BoundUnix {
         })
     }
 
-    /// Opens it.
+    /// Starts listening.
     pub fn listen(self) -> Result<(UnixListener, SocketFile), SocketError> {
         let Self { socket, file } = self;
         match socket.listen(BACKLOG) {
@@ -98,7 +98,7 @@ fn group_id(name: &str) -> io::Result<u32> {
     Ok(group.ok_or_else(none)?.gid.as_raw())
 }
 
-/// Removes what a killed node left.
+/// Removes the stale socket of a killed node.
 fn clear(path: &Path) -> io::Result<()> {
     let there = match fs::symlink_metadata(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
@@ -107,7 +107,7 @@ fn clear(path: &Path) -> io::Result<()> {
     if !there.file_type().is_socket() {
         return Err(io::Error::new(
             io::ErrorKind::AlreadyExists,
-            "something else is there, which is no socket",
+            "the path exists and is not a socket",
         ));
     }
     match UnixStream::connect(path) {
@@ -125,7 +125,7 @@ impl Drop for SocketFile {
     fn drop(&mut self) {
         let is_ours = fs::symlink_metadata(&self.path).is_ok_and(|there| identity(&there) == self.identity);
         if is_ours && let Err(error) = fs::remove_file(&self.path) {
-            tracing::warn!(path = %self.path.display(), %error, "the lmtp socket is left behind");
+            tracing::warn!(path = %self.path.display(), %error, "failed to remove the lmtp socket");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The time of day, for traces, dates and logs. What expires goes by log time.
+//! The wall clock, for traces, dates and logs. Expiry uses log time instead.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

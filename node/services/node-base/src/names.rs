@@ -1,4 +1,4 @@
-//! What the operator calls nodes and shelves, by their ids. Removed ones keep their names; a node is then `former:NAME`,
+//! The operator's names for nodes and shelves, by id. Removed ones keep their names. A removed node is shown as `former:NAME`,
 //! since another one may have taken the name.
 
 use std::collections::HashMap;
@@ -8,7 +8,7 @@ use cluster_config::Inventory;
 use directory::RemovedShelf;
 use mail_model::{NodeId, ShelfId};
 
-/// See the module.
+/// Maps node and shelf ids to names.
 #[derive(Debug, Default)]
 pub struct Names(RwLock<Tables>);
 
@@ -42,12 +42,12 @@ impl Names {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The node's name; its id where it has none here.
+    /// Returns the node's name, or its id if the name is unknown.
     pub fn node(&self, id: NodeId) -> String {
         self.read().nodes.get(&id).cloned().unwrap_or_else(|| id.to_string())
     }
 
-    /// The shelf's name on its node; its id where it has none here.
+    /// Returns the shelf's name on its node, or its id if the name is unknown.
     pub fn shelf(&self, id: ShelfId) -> String {
         self.read()
             .shelves
@@ -55,7 +55,7 @@ impl Names {
             .map_or_else(|| id.to_string(), |(_, name)| name.clone())
     }
 
-    /// The same as `node/shelf`, which is one shelf of the cluster.
+    /// Returns the cluster-wide name of a shelf, as `node/shelf`.
     pub fn place(&self, id: ShelfId) -> String {
         let found = self.read().shelves.get(&id).cloned();
         found.map_or_else(|| id.to_string(), |(node, name)| format!("{}/{name}", self.node(node)))

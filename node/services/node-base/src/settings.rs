@@ -3,7 +3,7 @@
 use cluster_config::Networks;
 use mail_model::Domain;
 
-/// What the operator set, as far as sessions care.
+/// The operator's settings that apply to sessions.
 #[derive(Clone, Debug)]
 pub struct Settings {
     /// Name of this node, for traces and Received fields.
@@ -12,11 +12,11 @@ pub struct Settings {
     pub host: Domain,
     /// Largest message taken, in bytes, without the headers that the delivery adds.
     pub message_bytes_max: u64,
-    /// Clients that may send a password in clear.
+    /// Clients that may send a password without TLS.
     pub plaintext_passwords_from: Networks,
     /// Clients that may speak LMTP over TCP.
     pub lmtp_from: Networks,
-    /// Balancers: their connections start with a PROXY header that says for whom they are.
+    /// Load balancers. Their connections start with a PROXY header that names the client.
     pub proxy_from: Networks,
     /// Relays and webmail servers: the limits for one network do not apply to them.
     pub trusted_from: Networks,

@@ -1,8 +1,8 @@
-//! Tells the service manager that the node serves, that it is alive, and that it stops (`sd_notify(3)`).
+//! Sends readiness, watchdog and stop notifications to the service manager (`sd_notify(3)`).
 //!
 //! Invariants
-//! - Nothing depends on it: without a `NOTIFY_SOCKET` nothing is said, and what cannot be said is one warning.
-//! - The sign of life comes from where sessions run. While it comes, they get their turn; a disk that hangs stops neither.
+//! - Notifications are optional. Without `NOTIFY_SOCKET` none is sent, and a failed one only logs a warning.
+//! - The watchdog ping runs on the same runtime as the sessions, so it shows that they are scheduled. A hung disk stops neither.
 
 use std::time::Duration;
 
@@ -16,7 +16,7 @@ pub fn is_there() -> bool {
     std::env::var_os("NOTIFY_SOCKET").is_some()
 }
 
-/// The node serves.
+/// Reports that the node is ready, and starts the watchdog pings if they are enabled.
 pub fn tell_ready(node: &str) {
     tell(&[NotifyState::Ready, NotifyState::Status(&format!("node {node} serves"))]);
     if let Some(within) = sd_notify::watchdog_enabled() {
@@ -24,7 +24,7 @@ pub fn tell_ready(node: &str) {
     }
 }
 
-/// The node has begun to stop.
+/// Reports that the node has begun to stop.
 pub fn tell_stopping() {
     tell(&[NotifyState::Stopping]);
 }
@@ -43,6 +43,6 @@ async fn show_life(every: Duration) {
 
 fn tell(state: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(state) {
-        tracing::warn!(%error, "the service manager cannot be told how this node is");
+        tracing::warn!(%error, "sd_notify failed");
     }
 }

@@ -92,7 +92,7 @@ impl Worker for ZoneFollower {
 }
 
 impl ZoneFollower {
-    /// `reported` is the missing zone that the journal knows of.
+    /// `reported` is the missing zone that was last reported to the journal.
     async fn follow(&self, name: Option<String>, reported: &mut Option<String>) {
         let zone = match &name {
             Some(name) => look_up(name).await,

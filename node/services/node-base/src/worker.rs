@@ -25,8 +25,8 @@ pub trait Worker: Send + Sync + 'static {
     /// The name of its status row.
     const NAME: &'static str;
 
-    /// Does the work, and returns only if none will ever be left. It must be cancel safe. After a panic the supervisor calls it
-    /// again, so it must not rely on what an earlier call kept in its variables.
+    /// Does the work, and returns only when it is permanently done. It must be cancel safe. After a panic the supervisor calls it
+    /// again, so it must not rely on the local state of an earlier call.
     fn work(&self) -> impl Future<Output = ()> + Send;
 }
 
@@ -46,7 +46,7 @@ pub struct Supervisor {
     records: Arc<Mutex<Vec<Record>>>,
 }
 
-/// What happened to one worker.
+/// The status of one worker.
 #[derive(Default)]
 struct Record {
     name: &'static str,
@@ -89,7 +89,7 @@ impl Supervisor {
         task.abort_handle()
     }
 
-    /// How each worker is, in the order of their start.
+    /// Returns the status of each worker, in start order.
     pub fn rows(&self) -> Vec<WorkerRow> {
         let row = |record: &Record| WorkerRow {
             name: record.name.to_owned(),
@@ -100,7 +100,7 @@ impl Supervisor {
         self.records().iter().map(row).collect()
     }
 
-    /// A series of panics makes one event.
+    /// Records a panic. Consecutive panics produce one event.
     fn note_panic(&self, at: usize, message: String) {
         let record = &mut self.records()[at];
         if record.state() != WorkerState::Failing {
@@ -117,7 +117,7 @@ impl Supervisor {
     }
 }
 
-/// The text of a panic, on one line. It may quote a message, so control characters go.
+/// Returns the text of a panic on one line. It may quote a message, so control characters are replaced.
 fn message(panic: &(dyn Any + Send)) -> String {
     let formatted = panic.downcast_ref::<String>().map(String::as_str);
     let text = formatted.or_else(|| panic.downcast_ref::<&str>().copied());

@@ -122,7 +122,8 @@ impl Member {
         Credentials::load(&files, &self.0.path().join(tls::AUTHORITY_FILE)).unwrap()
     }
 
-    /// Whether this member takes `other` for its node if it knows these keys. It must not matter who calls.
+    /// Whether this member accepts `other` as its node, given these known keys. The result must not depend on which side
+    /// connects.
     async fn takes(&self, other: &Self, knows: &[KeyEntry]) -> bool {
         let calling = self.meets(other, knows, true).await;
         assert_eq!(self.meets(other, knows, false).await, calling);

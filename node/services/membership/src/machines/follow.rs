@@ -57,7 +57,7 @@ impl Worker for Follower {
                 let is_done = followed.is_ok() && trouble.is_none();
                 let warnings = followed.unwrap_or_else(|obstacle| {
                     vec![format!(
-                        "this node does not bring its nodes and shelves up to date: {obstacle}"
+                        "this node failed to update its nodes and shelves: {obstacle}"
                     )]
                 });
                 self.machines.trouble.send_replace(trouble);

@@ -33,7 +33,7 @@ pub(super) async fn run(
             Ok(Collected::Idle) => sleep(GARBAGE_LOOK_EVERY).await,
             Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),
             Err(error) => {
-                tracing::warn!(%error, "garbage collection pauses");
+                tracing::warn!(%error, "garbage collection failed, will retry");
                 sleep(GARBAGE_RETRY_AFTER).await;
             }
         }

@@ -128,7 +128,7 @@ pub(super) async fn mend(shelf: &Shelf, replicator: &NodeReplicator, piece: Dama
     let mended = replicator.mend_piece(replica, index, MEND_WITHIN).await;
     if let Err(error) = &mended {
         let shelf = &shelf.label().name;
-        tracing::error!(%shelf, %replica, %index, %error, "a damaged piece of a body has no good copy now");
+        tracing::error!(%shelf, %replica, %index, %error, "failed to repair a damaged piece of a body: no good copy is available");
     }
     mended.is_ok()
 }

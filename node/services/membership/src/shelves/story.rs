@@ -1,4 +1,4 @@
-//! What is told of a shelf: events for the journal, and an explanation for whoever asks. Asks no disk.
+//! Builds the texts about a shelf: journal events, and explanations for administrators. Does no disk I/O.
 
 use std::time::{Duration, Instant};
 
@@ -10,7 +10,7 @@ use super::case::Case;
 use super::health::State;
 use super::keeper::Picture;
 
-/// The event that a change of state is; none for a start in order, nor for a step on the way.
+/// Returns the event for a state change. A normal start and intermediate states have none.
 pub(super) fn of_change(name: &str, before: State, now: &Picture, at: Instant) -> Option<(EventKind, String)> {
     let reason = &now.reason;
     let told = match now.state {
@@ -18,11 +18,11 @@ pub(super) fn of_change(name: &str, before: State, now: &Picture, at: Instant) -
         State::Healthy if before == State::Starting => return None,
         State::Healthy => (
             EventKind::ShelfHealthy,
-            format!("shelf {name} has been well for a while, and may lead again"),
+            format!("shelf {name} has completed its probation, and may lead again"),
         ),
         State::Suspect if before.is_in_use() => (
             EventKind::ShelfSuspect,
-            format!("shelf {name} goes on and leads nothing for now: {reason}"),
+            format!("shelf {name} stays in use but leads no group for now: {reason}"),
         ),
         State::Suspect => {
             let minutes = minutes_until(now.trusted_at, at);
@@ -34,11 +34,11 @@ pub(super) fn of_change(name: &str, before: State, now: &Picture, at: Instant) -
         State::Stalled => (EventKind::ShelfStalled, format!("shelf {name} hangs: {reason}")),
         State::LinkDown => (
             EventKind::ShelfLinkDown,
-            format!("shelf {name} cannot be used, and is tried again and again: {reason}"),
+            format!("shelf {name} cannot be used, and is being retried: {reason}"),
         ),
         State::Full => (
             EventKind::ShelfFull,
-            format!("shelf {name} does not work for want of room: {reason}"),
+            format!("shelf {name} has stopped for lack of free space: {reason}"),
         ),
         State::Damaged => (EventKind::ShelfDamaged, format!("shelf {name} is damaged: {reason}")),
     };
@@ -51,18 +51,18 @@ pub(super) fn of_trust(name: &str) -> (EventKind, String) {
     (EventKind::ShelfHealthy, text)
 }
 
-/// The event that it is when a shelf has lost something that it had acknowledged, or may have.
+/// Returns the event for a shelf that may have lost acknowledged writes.
 pub(super) fn of_doubt(name: &str, lost: &str) -> (EventKind, String) {
     let text =
         format!("shelf {name} may lack writes that it had acknowledged, so the replicas on it do not run: {lost}");
     (EventKind::ShelfDamaged, text)
 }
 
-/// The event that a change of room is.
+/// Returns the event for a change of the free space level, if there is one.
 pub(super) fn of_room(name: &str, before: Room, now: Room) -> Option<(EventKind, String)> {
     if now < before && now < Room::NoLeaders {
         let was_told = before >= Room::NoLeaders;
-        return was_told.then(|| (EventKind::ShelfRoom, format!("shelf {name} has room again")));
+        return was_told.then(|| (EventKind::ShelfRoom, format!("shelf {name} has free space again")));
     }
     (now > before && now >= Room::NoLeaders).then(|| {
         (
@@ -72,7 +72,7 @@ pub(super) fn of_room(name: &str, before: Room, now: Room) -> Option<(EventKind,
     })
 }
 
-/// The event that the end of a scrub is.
+/// Returns the event for a completed scrub.
 pub(super) fn of_scrub(name: &str, report: &ScrubReport) -> (EventKind, String) {
     let read = format!("all {} MiB on shelf {name} were read from its disk", report.bytes >> 20);
     match (report.damaged, report.damaged.saturating_sub(report.mended)) {
@@ -99,23 +99,23 @@ pub(super) fn of_mends(name: &str, pieces: u64) -> (EventKind, String) {
     (EventKind::ShelfMended, text)
 }
 
-/// Of a damaged shelf that other replicas cannot replace.
+/// The advice for a damaged shelf that other replicas cannot replace.
 pub(super) const WAY_OUT: &str = "No file was deleted. If no other replica comes back, put back a good copy of the damaged \
                                   file and run holdfast shelf reopen, or run holdfast backup restore --cluster";
 
-/// Of a shelf that an administrator wants empty.
+/// The status text of a drained shelf.
 pub(super) const DRAINED: &str = "it is drained: its replicas move to other shelves";
-/// The same when its last replica has left.
+/// The status text of a drained shelf after its last replica has left.
 pub(super) const EMPTIED: &str = "it is drained and empty: its disk may be taken out";
 
-/// What a shelf does not do for want of room.
+/// Describes the restrictions on a shelf at this free space level.
 pub(super) fn of_little_room(room: Room) -> &'static str {
     match room {
-        Room::Enough => "there is room",
+        Room::Enough => "there is enough free space",
         Room::NoReplicas => "nearly full: it gets no new replicas",
         Room::NoLeaders => "nearly full: it leads nothing, and replicas move to other shelves",
-        Room::NoGrowth => "full: groups with most replicas on such shelves take no more mail until there is room",
-        Room::Nothing => "full: it stops before its disk does",
+        Room::NoGrowth => "full: groups with most replicas on such shelves take no more mail until space is freed",
+        Room::Nothing => "full: it stops before its disk runs out of space",
     }
 }
 
@@ -127,18 +127,18 @@ fn minutes_until(then: Option<Instant>, now: Instant) -> String {
     }
 }
 
-/// A state in words.
+/// A human-readable explanation of a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// What the state means.
     pub means: String,
-    /// What happens next by itself.
+    /// What happens next automatically.
     pub next: String,
-    /// What is left for a human.
+    /// What the administrator should do.
     pub advice: String,
 }
 
-/// What was wrong lately with a shelf that is in use.
+/// Returns the verdict on the most recent fault of a shelf that is in use.
 fn last_trouble(picture: &Picture) -> Option<Verdict> {
     let Some(shelf) = &picture.opened else {
         return picture.verdict;
@@ -151,7 +151,7 @@ fn last_trouble(picture: &Picture) -> Option<Verdict> {
     verdict.or((shelf.mended_lately() > 0).then_some(Verdict::MediaDamage))
 }
 
-/// What is left for a human when a shelf is in use after this trouble.
+/// Returns the advice for a shelf that is in use after this fault.
 fn advice_after(trouble: Option<Verdict>) -> &'static str {
     match trouble {
         Some(Verdict::MediaDamage) => {
@@ -163,19 +163,19 @@ fn advice_after(trouble: Option<Verdict>) -> &'static str {
              with smartctl -a. holdfast shelf scrub looks for more damage."
         }
         Some(Verdict::TransientLink | Verdict::LinkDown) => {
-            "If this comes again and again, look at cable, controller or network first: what is wrong with a disk \
+            "If this recurs, check cable, controller or network first: a fault of the disk \
              itself shows as damage."
         }
-        Some(Verdict::Hanging) => "Read in the kernel's log why the disk did not answer.",
-        Some(Verdict::NoSpace) => "Find out what filled its file system, and keep room there.",
+        Some(Verdict::Hanging) => "Check the kernel log to find out why the disk did not answer.",
+        Some(Verdict::NoSpace) => "Find out what filled its file system, and keep space free there.",
         Some(Verdict::NoPermission) => "Find out what changed its permissions, or made its file system read-only.",
         Some(Verdict::NewerProgram | Verdict::Unknown) | None => {
-            "Nothing, unless this comes again. A disk that is often slow is overloaded or about to fail."
+            "Nothing, unless this recurs. A disk that is often slow is overloaded or about to fail."
         }
     }
 }
 
-/// Explains how a shelf is.
+/// Explains the state of a shelf.
 pub fn explain(picture: &Picture, now: Instant) -> Explanation {
     let trouble = last_trouble(picture);
     let (means, next, advice) = match picture.state {
@@ -185,9 +185,9 @@ pub fn explain(picture: &Picture, now: Instant) -> Explanation {
             "Nothing, unless this takes minutes: then look at the disk.",
         ),
         State::Healthy if picture.room >= Room::NoLeaders => (
-            "It is in use, and short of room.",
-            "It takes up all its work again by itself once there is room.",
-            "Make room on its file system, or let users delete mail: that is taken however full it is.",
+            "It is in use, and low on free space.",
+            "It resumes normal operation automatically once space is freed.",
+            "Free space on its file system, or let users delete mail: deletions are accepted however full it is.",
         ),
         State::Healthy => match trouble {
             None => (
@@ -196,7 +196,7 @@ pub fn explain(picture: &Picture, now: Instant) -> Explanation {
                 "Nothing.",
             ),
             Some(Verdict::TransientLink) => (
-                "It is in use. Within the last day it misread, and read the right bytes at another try.",
+                "It is in use. Within the last day it misread, and read the right bytes on a retry.",
                 "",
                 advice_after(trouble),
             ),
@@ -207,41 +207,41 @@ pub fn explain(picture: &Picture, now: Instant) -> Explanation {
             ),
         },
         State::Suspect => (
-            "It is in use and leads nothing, since it was in trouble lately.",
+            "It is in use and leads no group, because it had a fault recently.",
             "",
             advice_after(trouble),
         ),
         State::Failed => (
-            "It has ended its work. Its groups are served by their other replicas.",
-            "It is looked at, and used again if it is sound.",
+            "It has failed. Its groups are served by their other replicas.",
+            "It is examined, and used again if it is sound.",
             "Nothing yet.",
         ),
         State::Stalled => (
             "Calls into its disk have not returned. Its groups are served by their other replicas; nobody waits for it.",
-            "Once the last of these calls returns it is looked at, and used again if it is sound.",
-            "Look at the disk and at the way to it: what the kernel says, whether the storage answers. If the calls \
+            "Once the last of these calls returns it is examined, and used again if it is sound.",
+            "Check the disk and its link: read the kernel log, and test whether the storage answers. If the calls \
              never return, only a restart of the node frees it.",
         ),
         State::LinkDown => (
             "It cannot be reached or read as it should. Not a byte of it is known to be damaged, and nothing is \
              rebuilt for that, unless it stays away for long.",
             "It is tried again every few seconds, and used as soon as it is there: the same replicas, which catch up.",
-            "Mend what the reason names: mount the disk, give the permissions back, reset the link. The node need not \
+            "Fix what the reason names: mount the disk, restore the permissions, reset the link. The node need not \
              be restarted; holdfast shelf reopen has the shelf tried at once. If it needs a newer release, install that \
              and restart the node. If the disk is lost, mount an empty one in its place: holdfast shelf replace makes a \
              new shelf there.",
         ),
         State::Full => (
-            "It has stopped before its disk ran out of room.",
-            "It is used again by itself once there is room.",
-            "Make room on its file system. Nothing of the shelf itself may be removed.",
+            "It has stopped before its disk ran out of space.",
+            "It is used again automatically once space is freed.",
+            "Free space on its file system. Nothing of the shelf itself may be removed.",
         ),
         State::Damaged => (
             "Its bytes are wrong at every reading, or it has less than it had acknowledged. Nothing of it is used or \
              deleted; its groups are served by their other replicas.",
             "",
             "Look at the disk. If it reports errors, mount an empty one in its place, and holdfast shelf replace makes a \
-             new shelf there. If the reason has gone, holdfast shelf reopen has the shelf looked at again. If no other \
+             new shelf there. If the reason has gone, holdfast shelf reopen examines the shelf again. If no other \
              shelf has its groups, first copy its directory. Then put back a good copy of the file that the reason names, \
              or run holdfast backup restore --cluster.",
         ),
@@ -252,7 +252,7 @@ pub fn explain(picture: &Picture, now: Instant) -> Explanation {
             minutes_until(picture.trusted_at, now)
         ),
         State::Damaged => {
-            "Its database is put aside, and it begins anew with new replicas, as soon as no group needs it for a \
+            "Its database is moved aside, and it is reinitialized with new replicas, as soon as no group needs it for a \
                            majority; at most once a day."
                 .to_owned()
         }

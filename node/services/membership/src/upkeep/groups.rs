@@ -17,7 +17,7 @@ use super::retire::retire;
 use super::{Known, Upkeep};
 use crate::limits::{COMPARED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY, COMPARED_FIRST_AFTER, MENDED_AGAIN_AFTER};
 
-/// The result of one turn of a group.
+/// The result of one maintenance pass over a group.
 enum Found {
     /// Its members are changing. The next step may be due soon.
     Changing,
@@ -30,9 +30,9 @@ enum Found {
 }
 
 impl Upkeep {
-    /// Gives each group that this node leads its turns. A long turn, such as a comparison, holds up no other group.
+    /// Runs maintenance passes for each group that this node leads. A long pass, such as a comparison, blocks no other group.
     pub(super) async fn tend_groups(&self, mut known: watch::Receiver<Known>) {
-        // Comparing reads whole groups, and replicas that differ do so the next time, too.
+        // Back off after a mismatch: a comparison reads the whole group, and would find the same difference again.
         let mut differed: BTreeMap<GroupId, Instant> = BTreeMap::new();
         let mut compared_next: BTreeMap<GroupId, Instant> = BTreeMap::new();
         let turns = Arc::new(Semaphore::new(COMPARED_AT_ONCE));
@@ -75,8 +75,8 @@ impl Upkeep {
         }
     }
 
-    /// Does the next step for the members of a group that is led from here, and compares them when nothing is to be done and they
-    /// have a `turn`.
+    /// Takes the next membership step for a group that this node leads. Compares its replicas if no step is due and `turn` holds
+    /// a permit.
     async fn tend_group(&self, known: Known, group: GroupId, turn: Option<OwnedSemaphorePermit>) -> (GroupId, Found) {
         let Some(rows) = known.groups.get(&group) else {
             return (group, Found::NotCompared);
@@ -111,12 +111,12 @@ impl Upkeep {
         };
         let found = match compared {
             Ok(None) => Found::NotCompared,
-            // It goes on at the next look.
+            // The comparison continues in the next pass.
             Ok(Some(comparison)) if !comparison.is_finished() => Found::NotCompared,
             Ok(Some(comparison)) if comparison.is_equal() => Found::Alike,
             Ok(Some(comparison)) => self.settle(group, &comparison).await,
             Err(error) => {
-                tracing::warn!(%group, %error, "members stay as they are for now");
+                tracing::warn!(%group, %error, "failed to change or compare the members of a group, will retry");
                 Found::NotCompared
             }
         };
@@ -128,7 +128,7 @@ impl Upkeep {
         tracing::error!(%group, ?comparison, "replicas of a group differ");
         let subject = Subject::Group(group);
         let Some(odd_ones) = comparison.odd_ones() else {
-            let text = format!("the replicas of group {group} differ, and no majority agrees: somebody has to look");
+            let text = format!("the replicas of group {group} differ, and no majority agrees: an administrator must investigate");
             self.journal.note(EventKind::CopiesDiffer, subject, text);
             return Found::Differ;
         };
@@ -148,19 +148,20 @@ impl Upkeep {
         found
     }
 
-    /// Tells the directory which replicas on new seats have caught up. Until then they count against the limit of their shelves.
+    /// Records in the directory which replicas on new seats have caught up. Until then they count against the limit of their
+    /// shelves.
     async fn note_caught_up(&self, rows: &[Assignment], group: GroupId) {
         for row in rows.iter().filter(|row| row.is_on_new_seat()) {
             let (replica, stage) = (row.replica, Stage::Member);
             if self.replicator.caught_up(group).contains(&replica)
                 && let Err(error) = self.directory.change(AdvanceReplica { replica, stage }).await
             {
-                tracing::warn!(%group, %replica, %error, "a new member is not noted yet");
+                tracing::warn!(%group, %replica, %error, "failed to record a new member in the directory, will retry");
             }
         }
     }
 
-    /// Tells the directory which successors have taken their places.
+    /// Records in the directory which successors have joined their groups.
     async fn note_joined(&self, rows: &[Assignment], group: GroupId, wanted: &Members) {
         let joined = rows
             .iter()
@@ -177,12 +178,12 @@ impl Upkeep {
                         self.note_emptied(before.place.shelf).await;
                     }
                 }
-                Err(error) => tracing::warn!(%group, %replica, %error, "a new member is not noted yet"),
+                Err(error) => tracing::warn!(%group, %replica, %error, "failed to record a new member in the directory, will retry"),
             }
         }
     }
 
-    /// Notes an event when the last replica has left a drained shelf.
+    /// Records an event when the last replica has left a drained shelf.
     pub(super) async fn note_emptied(&self, shelf: ShelfId) {
         let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
             return;

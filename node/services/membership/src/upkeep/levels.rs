@@ -1,5 +1,5 @@
-//! Levels, as far as this node has to see to them: the directory knows its program, and the groups that are led from here take up
-//! the level of the cluster. `docs/developer/levels.md` has the life of a level.
+//! This node's part in level upgrades. It announces its program to the directory, and raises the groups that it leads to the
+//! level of the cluster. `docs/developer/levels.md` describes the life cycle of a level.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use mail_model::{GroupId, Level};
 
 use super::Upkeep;
 
-/// Levels as the directory had them at the last look.
+/// The levels, as last read from the directory.
 #[derive(Clone, Default)]
 pub(super) struct Levels {
     cluster: Level,
@@ -30,11 +30,11 @@ impl Levels {
 }
 
 impl Upkeep {
-    /// Has the directory say what this node's program knows. It also learns what the node's shelves say, since a directory that went
-    /// on from an older replica may have forgotten that the cluster was raised.
+    /// Announces the highest level that this program supports to the directory. Also reports the level of the node's shelves,
+    /// because a directory that was recovered from an older replica may have lost an upgrade of the cluster.
     pub(super) async fn announce(&self, topology: &Topology) {
         let cluster = topology.cluster.mark();
-        // A node that does not know it ends.
+        // A node that does not support this level exits.
         self.replicator.hear_of_level(&cluster);
         let shelves = self.shelves.iter().filter_map(|shelf| shelf.in_use());
         let seen = shelves.map(|shelf| shelf.level()).max().unwrap_or_default();
@@ -54,12 +54,13 @@ impl Upkeep {
         };
         match self.directory.announce(command).await {
             Ok(mark) => self.replicator.hear_of_level(&mark),
-            // The next look tries again.
-            Err(error) => tracing::debug!(%error, "the directory does not know this program yet"),
+            // The next pass retries.
+            Err(error) => tracing::debug!(%error, "failed to announce this program to the directory, will retry"),
         }
     }
 
-    /// Has a group that is led from here take up the next level, if the cluster is at a higher one, and the directory know of it.
+    /// Raises a group that this node leads to the next level, if the cluster is at a higher one, and records that in the
+    /// directory.
     pub(super) async fn take_up_level(&self, group: GroupId, levels: &Levels) {
         let noted = levels.of_group(group);
         if noted >= levels.cluster {
@@ -67,7 +68,7 @@ impl Upkeep {
         }
         let outcome = match self.replicator.take_up_level(group, levels.cluster).await {
             Ok(Some(level)) if level > noted => {
-                tracing::info!(%group, %level, "the group has taken up a level");
+                tracing::info!(%group, %level, "raised the level of a group");
                 let noting = self.directory.group_at_level(group, level).await;
                 noting.map_err(|error| error.to_string())
             }
@@ -75,7 +76,7 @@ impl Upkeep {
             Err(reason) => Err(reason),
         };
         if let Err(reason) = outcome {
-            tracing::debug!(%group, reason, "the group does not take up the next level yet");
+            tracing::debug!(%group, reason, "cannot raise the level of a group yet");
         }
     }
 }

@@ -2,9 +2,9 @@
 //! module carries them out. `docs/developer/shelves.md` has the stages of a replica, and what each crash leaves behind.
 //!
 //! Invariants
-//! - Every step may be repeated, and is, until the directory says that it is done.
+//! - Every step is idempotent, and is repeated until the directory says that it is done.
 //! - A replica runs only after it is durable on its shelf.
-//! - Where the system group has no majority, nothing changes; groups go on with the members that they have.
+//! - While the system group has no quorum, nothing changes. Groups continue with their current members.
 
 mod groups;
 mod levels;
@@ -34,7 +34,7 @@ use crate::limits::{PLACEMENT_EVERY, PLACEMENT_PAUSE, WATCHED_NODES_EVERY};
 use crate::machines::Machines;
 use crate::shelves::Shelves;
 
-/// See the module.
+/// The worker that plans and carries out replica placement.
 pub struct Upkeep {
     pub node: NodeId,
     /// The highest level that this program knows.
@@ -45,22 +45,22 @@ pub struct Upkeep {
     pub replicator: NodeReplicator,
     pub shelves: Arc<Shelves>,
     pub journal: Journal,
-    /// Where it publishes what the directory says.
+    /// Publishes the state read from the directory.
     pub known: watch::Sender<Known>,
-    /// Where it publishes which shelves were nearly full lately.
+    /// Publishes which shelves were recently nearly full.
     pub filled: watch::Sender<BTreeSet<ShelfId>>,
-    /// Takes note of the level that the cluster may use.
+    /// Records the level that the cluster may use.
     pub allowed: AllowedLevel,
     /// How long a shelf or node may be away before its replicas are made elsewhere.
     pub replace_after: Duration,
 }
 
-/// What the directory said at the last look.
+/// The placement state, as last read from the directory.
 #[derive(Clone, Default)]
 pub struct Known {
     /// Every replica.
     rows: Arc<[Assignment]>,
-    /// The same by group: there may be hundreds, and each is looked at every second.
+    /// The same rows, indexed by group. There may be hundreds of groups, and each is checked every second.
     pub groups: Arc<Groups>,
     levels: Arc<Levels>,
     pub seats: Arc<Seats>,
@@ -87,11 +87,11 @@ impl Known {
 impl Worker for Upkeep {
     const NAME: &'static str = "upkeep";
 
-    /// Goes on until it is aborted.
+    /// Runs until it is aborted.
     async fn work(&self) {
         let (tell, known) = (self.known.clone(), self.known.subscribe());
         let shelves = self.tend_shelves(known.clone());
-        // A disk that hangs holds up its own shelf alone, and nothing waits for members that take long to compare.
+        // Run concurrently: a hung disk blocks only its own shelf, and a slow comparison blocks nothing else.
         tokio::join!(self.look(tell), shelves, self.tend_groups(known.clone()));
     }
 }
@@ -106,11 +106,11 @@ impl Upkeep {
         let (mut topology, mut read_at) = (None, None);
         let (mut watched, mut watched_at) = (self.machines.now(), started);
         loop {
-            // One change seldom comes alone.
+            // Debounce: changes often come in bursts.
             sleep(PLACEMENT_PAUSE).await;
             let changed = self.replicator.applied_beyond(GroupId::SYSTEM, read_at);
             let _ = timeout(PLACEMENT_EVERY, changed).await;
-            // Replicas of the directory among them, or this node would go by what an old one says.
+            // This includes replicas of the directory. Otherwise this node would act on a stale one.
             self.replicator.end_given_up().await;
             // The topology is large, so it is read only after a change.
             let applied = self.replicator.applied(GroupId::SYSTEM);
@@ -140,13 +140,13 @@ impl Upkeep {
         }
     }
 
-    /// Whether no newer directory is known: one that was left behind knows nothing of what was decided since.
+    /// Whether no newer directory is known. A superseded directory lacks all later decisions.
     fn is_newest(&self, topology: &Topology) -> bool {
         let recovered_ms = topology.cluster.recovered_ms.unwrap_or(0);
         self.replicator.is_newest_directory(recovered_ms)
     }
 
-    /// Reads what the directory says, and tells it to everybody here.
+    /// Reads the topology from the directory, and publishes it within this node.
     async fn read_directory(&self, tell: &watch::Sender<Known>) -> Option<Topology> {
         let as_of = self.replicator.applied(GroupId::SYSTEM).map_or(0, |token| token.0);
         let topology = match self.directory.topology(Read::Local).await {
@@ -157,7 +157,7 @@ impl Upkeep {
             }
         };
         self.machines.learn(&topology);
-        // Every node hears of it, and one tells.
+        // Every node sees the new level, but only the leader records the event.
         let news = self.allowed.hear(&topology.cluster.mark());
         if let Some(news) = news.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {
             let subject = Subject::Group(GroupId::SYSTEM);

@@ -1,4 +1,4 @@
-//! Asks the planner, enters its decisions into the directory, and tells the journal.
+//! Runs the planner, and records its decisions in the directory and the journal.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::Upkeep;
 use super::retire::retire;
 
 impl Upkeep {
-    /// Every node keeps its planner informed. Only the node that leads the system group asks it.
+    /// Updates the planner on every node. Only the node that leads the system group asks it for decisions.
     pub(super) async fn plan(
         &self,
         planner: &mut Planner,
@@ -38,7 +38,7 @@ impl Upkeep {
         let reseated = self.plan_seats(seats, &situation, topology, now).await;
         let mut decisions = planner.plan(&situation, now, now_ms());
         decisions.moves.retain(|found| !reseated.contains(&found.from.group));
-        // Below that level the same moves are made, and nobody counts them.
+        // Below that level the same moves are made, but they are not counted.
         if let Some(steer) = decisions.steer.filter(|_| topology.cluster.level >= Level::GROWTH) {
             self.steer(steer, rebalance.moved).await;
         }
@@ -47,7 +47,7 @@ impl Upkeep {
 
     async fn steer(&self, steer: Steer, moved: u64) {
         if let Err(error) = self.directory.change(SteerRebalance { steer }).await {
-            return tracing::warn!(?steer, %error, "the state of the rebalance is not noted yet");
+            return tracing::warn!(?steer, %error, "failed to record the state of the rebalance, will retry");
         }
         if matches!(steer, Steer::Finish { .. }) && moved > 0 {
             let text = format!("the rebalance is finished; replicas moved: {moved}");
@@ -60,8 +60,8 @@ impl Upkeep {
         for (row, reason) in decisions.abandoned {
             let (group, replica) = (row.group, row.replica);
             match retire(&self.directory, replica).await {
-                Ok(()) => tracing::info!(%group, %replica, reason, "a successor is given up"),
-                Err(error) => tracing::warn!(%group, %replica, reason, %error, "a successor stays for now"),
+                Ok(()) => tracing::info!(%group, %replica, reason, "retired a successor"),
+                Err(error) => tracing::warn!(%group, %replica, reason, %error, "failed to retire a successor"),
             }
         }
         for row in decisions.homeless {
@@ -70,7 +70,7 @@ impl Upkeep {
         }
         if decisions.too_many_losses {
             let text =
-                "many shelves were lost within ten minutes: no lost replica is replaced for now, somebody has to look";
+                "many shelves were lost within ten minutes: no lost replica is replaced for now, an administrator must investigate";
             self.journal.note(EventKind::Losses, Subject::Node(self.node), text);
         }
         for found in decisions.moves {
@@ -81,7 +81,7 @@ impl Upkeep {
     async fn enter(&self, Move { from, to, why }: Move) {
         let (group, replica, shelf) = (from.group, from.replica, to);
         if let Err(error) = self.directory.change(ReplaceReplica { replica, shelf }).await {
-            return tracing::warn!(%replica, %error, "no successor is planned yet");
+            return tracing::warn!(%replica, %error, "failed to record a successor in the directory");
         }
         let (here, there) = (self.names.place(from.place.shelf), self.names.place(to));
         let text = match why {

@@ -10,7 +10,7 @@ pub enum RetireError {
     /// The directory cannot be read now.
     #[error(transparent)]
     Read(#[from] Unavailable),
-    /// It refused the change, or did not commit it in time.
+    /// The directory refused the change, or did not commit it in time.
     #[error(transparent)]
     Change(#[from] ChangeError),
 }

@@ -13,7 +13,7 @@ use replication::GroupClient;
 use super::Upkeep;
 
 impl Upkeep {
-    /// Takes the steps that are due. Returns the groups whose rows have changed by that.
+    /// Takes the steps that are due. Returns the groups whose rows they changed.
     pub(super) async fn plan_seats(
         &self,
         planner: &mut SeatPlanner,
@@ -33,7 +33,7 @@ impl Upkeep {
             let mut rows = situation.groups.get(&group).into_iter().flatten();
             let dropped = rows.find(|row| step == SeatStep::Drop(row.replica) && topology.is_drained(row.place.shelf));
             if !self.take_seat_step(group, step).await {
-                // The rows were old, or the directory takes nothing now.
+                // The rows were stale, or the directory accepts no changes now.
                 break;
             }
             if let Some(row) = dropped {
@@ -44,7 +44,7 @@ impl Upkeep {
         changed
     }
 
-    /// Enters a step into the directory and the journal. Returns whether it was taken.
+    /// Records a step in the directory and the journal. Returns whether the directory accepted it.
     pub(super) async fn take_seat_step(&self, group: GroupId, step: SeatStep) -> bool {
         let is_forming = self.known.borrow().seats.forming.contains(&group);
         let news = match &step {
@@ -61,7 +61,7 @@ impl Upkeep {
             step: step.clone(),
         };
         if let Err(error) = self.directory.change(command).await {
-            tracing::info!(%group, ?step, %error, "a step for seats is not taken");
+            tracing::info!(%group, ?step, %error, "failed to change the seats of a group");
             return false;
         }
         if let Some(news) = news {

@@ -1,4 +1,4 @@
-//! Makes, retires and removes replicas on the shelves of this node, as the directory says.
+//! Creates, retires and removes replicas on the shelves of this node, as the directory says.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
@@ -16,7 +16,7 @@ use crate::limits::RESTARTED_EVERY;
 use crate::shelves::{KeptShelf, machine_of};
 
 impl Upkeep {
-    /// Tends each shelf for as long as this node keeps it.
+    /// Maintains each shelf for as long as this node manages it.
     pub(super) async fn tend_shelves(&self, known: watch::Receiver<Known>) {
         let (mut news, mut at_work, mut tended) = (self.shelves.subscribe(), BTreeSet::new(), FuturesUnordered::new());
         loop {
@@ -38,9 +38,10 @@ impl Upkeep {
         }
     }
 
-    /// Does what the directory wants of a shelf.
+    /// Reconciles the replicas on a shelf with the directory.
     async fn tend_shelf(&self, kept: &KeptShelf, mut known: watch::Receiver<Known>) {
-        // What is left of a retired replica is removed once after each start: its record stays, and does not say whether it was.
+        // Remove the data of a retired replica once after each start: its record stays, and does not say whether the data is
+        // gone.
         let mut removed = BTreeSet::new();
         let mut restarted = Instant::now();
         while known.changed().await.is_ok() {
@@ -52,7 +53,7 @@ impl Upkeep {
             let Some(shelf) = kept.in_use() else { continue };
             let of_call = shelf.clone();
             let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {
-                // Its keeper knows.
+                // The keeper handles the failure.
                 continue;
             };
             let doubtful = on_shelf.iter().filter(|info| info.state == ReplicaState::Doubtful);
@@ -63,7 +64,7 @@ impl Upkeep {
             let on_shelf = on_shelf.iter().map(|info| OnShelf {
                 replica: info.id,
                 group: info.group,
-                // A doubtful one is as good as lost until it is given up, and then it is to be retired.
+                // A doubtful replica counts as lost until the directory retires it. Then it must be retired on the shelf too.
                 retired: match info.state {
                     ReplicaState::Active => false,
                     ReplicaState::Retired => true,
@@ -82,12 +83,12 @@ impl Upkeep {
             });
             steps.extend(gone.local_steps(&on_shelf));
             if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
-                // An old answer could name a replica that has run and was lost. It must not be made again.
+                // A stale answer could name a replica that has run and was lost. It must not be created again.
                 let planned = self.planned().await;
                 steps.retain(|step| !matches!(step, LocalStep::Make(replica, _) if !planned.contains(replica)));
             }
             for step in steps {
-                // It may be the best that is left of its group.
+                // A doubtful replica may be the best remaining copy of its group.
                 if let LocalStep::GiveUp(replica) = step
                     && let Some(group) = doubtful.get(&replica)
                     && !self.replicator.has_majority(*group).await
@@ -97,12 +98,12 @@ impl Upkeep {
                 if matches!(step, LocalStep::Remove(replica) if !removed.insert(replica)) {
                     continue;
                 }
-                // What one group cannot do now is no reason for the others to wait.
+                // A failure in one group must not delay the others.
                 if let Err(error) = self.take(step, &shelf, place).await {
                     if let LocalStep::Remove(replica) = step {
                         removed.remove(&replica);
                     }
-                    tracing::warn!(shelf = %kept.name, ?step, error = format!("{error:#}"), "a replica stays as it is for now");
+                    tracing::warn!(shelf = %kept.name, ?step, error = format!("{error:#}"), "a replica maintenance step failed, will retry");
                 }
             }
         }
@@ -129,10 +130,10 @@ impl Upkeep {
         Ok(())
     }
 
-    /// Replicas that are still to be made, as the directory has it now; none when it cannot be asked.
+    /// Returns the replicas that are still to be created, from a fresh read of the directory. Empty if that read fails.
     async fn planned(&self) -> BTreeSet<ReplicaId> {
         let topology = self.directory.topology(Read::Fresh).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "no replica is made for now");
+            tracing::warn!(%error, "failed to read the planned replicas from the directory, will retry");
             None
         });
         let replicas = topology.into_iter().flat_map(|topology| topology.replicas);
@@ -140,7 +141,7 @@ impl Upkeep {
         planned.map(|info| info.id).collect()
     }
 
-    /// Runs a replica that is made, and says so.
+    /// Starts a newly created replica, and records that in the directory.
     async fn begin(&self, shelf: &Shelf, place: ReplicaPlace, replica: ReplicaId) -> anyhow::Result<()> {
         let of_call = shelf.clone();
         let store = shelf.run_io(move || of_call.replica(replica)).await?;

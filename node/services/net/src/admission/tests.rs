@@ -1,4 +1,4 @@
-//! Who gets a place, and who loses one.
+//! Tests which connections are admitted and which are displaced.
 
 use crate::admission::*;
 

@@ -1,4 +1,4 @@
-//! Places for connections that compress what they send and read.
+//! Limits the number of connections that use compression.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::limits::COMPRESSED_PER_NODE;
 
-/// See the module.
+/// The permits for compressed connections.
 pub struct Compressed(Arc<Semaphore>);
 
 impl Default for Compressed {
@@ -16,7 +16,7 @@ impl Default for Compressed {
 }
 
 impl Compressed {
-    /// A place, for as long as the permit lives; `None` if all are taken.
+    /// Returns a permit, or `None` if all are taken.
     pub fn take(&self) -> Option<OwnedSemaphorePermit> {
         self.0.clone().try_acquire_owned().ok()
     }

@@ -1,11 +1,11 @@
-//! Every bound on what one network or account may use of a node, with the relations between them proved.
+//! The limits on what one network or account may use of a node. Static assertions check the relations between them.
 
 use std::time::Duration;
 
 use mailstore::limits::UPLOAD_IDLE_MS;
 use replication::PIECE_BYTES;
 
-/// A site (IPv4 /26, IPv6 /48) has the connections and rates of so many hosts.
+/// A site (IPv4 /26, IPv6 /48) has the connection and rate limits of this many hosts.
 pub const HOSTS_PER_SITE: u32 = 4;
 /// The same for a provider (IPv4 /21, IPv6 /32).
 pub const HOSTS_PER_PROVIDER: u32 = 16;
@@ -16,11 +16,11 @@ pub const UPLOAD_MEMORY_BYTES: u64 = 1 << 30;
 pub const UPLOAD_BUFFER_BYTES: u64 = 64 << 10;
 /// Most bytes that all unfinished messages may have on shelves. A message counts once for each group that gets it.
 pub const UPLOAD_DISK_BYTES_MAX: u64 = 32 << 30;
-/// The least value of that budget: large mail still arrives while the shelves have little room.
+/// The minimum of that budget, so that large mail still arrives while the shelves are low on space.
 pub const UPLOAD_DISK_BYTES_MIN: u64 = 2 << 30;
-/// Between the two, the budget is the room of the node's shelves divided by this. Three replicas then fill no shelves.
+/// Between the two, the budget is the free space of the node's shelves divided by this. Three replicas then fill no shelves.
 pub const ROOM_PER_UPLOAD_BYTE: u64 = 4;
-/// Time between looks at that room.
+/// Interval between checks of that free space.
 pub const ROOM_EVERY: Duration = Duration::from_secs(5);
 
 /// The share of one host or account in the two budgets, in percent.
@@ -29,28 +29,28 @@ pub const HOST_PERCENT: u64 = 15;
 pub const SITE_PERCENT: u64 = 20;
 /// The share of one provider.
 pub const PROVIDER_PERCENT: u64 = 25;
-/// The share of all strangers together. The rest stays free for accounts and trusted hosts.
+/// The share of all unauthenticated clients together. The rest stays free for accounts and trusted hosts.
 pub const STRANGERS_PERCENT: u64 = 75;
-/// A budget is crowded when so much of it is in use.
+/// A budget is crowded when this percentage of it is in use.
 pub const CROWDED_PERCENT: u64 = 50;
 /// In a crowded budget the shares of networks and accounts are divided by this, so that a few of them cannot take all.
 pub const CROWDED_DIVISOR: u64 = 32;
 
-/// The least rate of a message. Postfix has the same; a throttled phone sends eight times as much.
+/// The minimum transfer rate of a message. Postfix has the same; a throttled phone sends eight times as much.
 pub const UPLOAD_BYTES_PER_SECOND_MIN: u32 = 500;
 /// How far a message may fall behind that rate. A fast start earns no more time than this.
 pub const UPLOAD_LAG_MAX: Duration = Duration::from_mins(10);
 
 /// Messages that one host or account may send over SMTP without a pause: more than a large import.
 pub const SENT_MESSAGES_MAX: u64 = 250_000;
-/// The same in bytes. Messages that were given up count, too.
+/// The same in bytes. Aborted messages count too.
 pub const SENT_BYTES_MAX: u64 = 32 << 30;
-/// Time in which these two allowances fill up again.
+/// The refill time of these two token buckets.
 pub const SENT_REFILLED_AFTER: Duration = Duration::from_hours(12);
 
 /// Refused recipients of one host or account before its sessions pause: a list with many old addresses.
 pub const REFUSED_AT_ONCE: u64 = 100;
-/// Time in which that allowance fills up again.
+/// The refill time of that token bucket.
 pub const REFUSED_REFILLED_AFTER: Duration = Duration::from_secs(10);
 /// The longest pause after a refused recipient. Senders wait five minutes for a reply (RFC 5321 4.5.3.2.3).
 pub const REFUSED_PAUSE_MAX: Duration = Duration::from_secs(30);

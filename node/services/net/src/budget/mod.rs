@@ -5,7 +5,7 @@
 //! - Each node counts for itself, in memory. Nothing here is stored or sent.
 //! - Every refusal is temporary.
 //!
-//! Must not know: protocols, and their words for a refusal.
+//! Must not know: protocols, and their reply texts for a refusal.
 
 mod compressed;
 pub mod limits;

@@ -1,4 +1,4 @@
-//! Who is charged for what a client uses.
+//! Determines who is charged for the resources that a client uses.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
@@ -8,7 +8,7 @@ use mail_model::AccountId;
 use super::limits::{HOSTS_PER_PROVIDER, HOSTS_PER_SITE};
 use crate::client_network::{ClientNetwork, NetworkSize};
 
-/// A client as limits see it.
+/// A client, classified for limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Client {
     /// It has not logged in. Its networks are charged.
@@ -19,7 +19,7 @@ pub enum Client {
     Trusted,
 }
 
-/// The owner of a share or an allowance.
+/// The owner of a budget share or a token bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Payer {
     Network(ClientNetwork),
@@ -39,7 +39,7 @@ impl Client {
         }
     }
 
-    /// Its account, or its networks from the smallest on. A loopback address belongs to no site and no provider.
+    /// Returns the client's account, or its networks, smallest first. A loopback address belongs to no site and no provider.
     pub(crate) fn payers(self) -> impl Iterator<Item = Payer> {
         let payers = match self {
             Self::Stranger(address) => ClientNetwork::all_of(address).map(|network| {
@@ -51,7 +51,7 @@ impl Client {
         payers.into_iter().flatten()
     }
 
-    /// The same, and then the totals that it counts in.
+    /// Returns the payers, followed by the totals that the client counts toward.
     pub(crate) fn payers_and_totals(self) -> impl Iterator<Item = Payer> {
         let strangers = matches!(self, Self::Stranger(_)).then_some(Payer::Strangers);
         self.payers().chain(strangers).chain([Payer::Node])
@@ -59,7 +59,7 @@ impl Client {
 }
 
 impl Payer {
-    /// It has the connections and rates of so many hosts.
+    /// The multiple of one host's connection and rate limits that this payer gets.
     pub fn hosts(self) -> u32 {
         let Self::Network(network) = self else { return 1 };
         match network.size() {
@@ -72,7 +72,7 @@ impl Payer {
 
 #[cfg(test)]
 impl Client {
-    /// A stranger in IPv6, by the numbers of its three networks.
+    /// An unauthenticated IPv6 client, given the numbers of its three networks.
     pub(super) fn numbered(provider: u16, site: u16, host: u16) -> Self {
         Self::Stranger([0x3fff, provider, site, host, 0, 0, 0, 1].into())
     }

@@ -1,22 +1,22 @@
-//! An allowance for each network or account that fills up again at a steady rate (a token bucket).
+//! A rate limit for each network or account, implemented as a token bucket.
 //!
-//! Invariant: payers with a full allowance are forgotten, so the table grows only with what the node did lately.
+//! Invariant: payers with a full bucket are evicted, so the table grows only with recent activity.
 
 use std::collections::HashMap;
 use std::time::Duration;
 
-// Stops with the clock of a test.
+// Tests can pause this clock.
 use tokio::time::Instant;
 
 use super::{Client, Payer};
 use crate::limits::CLIENTS_SWEPT_AT;
 
-/// See the module.
+/// The token buckets of one rate limit, by payer.
 pub struct Rate {
-    /// The full allowance of one host or account.
+    /// The bucket size of one host or account.
     at_once: u64,
     refilled_after: Duration,
-    /// When each allowance is full again.
+    /// When each bucket is full again.
     full_at: HashMap<Payer, Instant>,
     swept_at: usize,
 }
@@ -40,7 +40,7 @@ impl Rate {
         waits.max().unwrap_or_default()
     }
 
-    /// Charges all payers of the client, also beyond their allowance.
+    /// Charges all payers of the client, even beyond their limit.
     pub fn charge(&mut self, client: Client, amount: u64) {
         for payer in client.payers() {
             let (now, cost) = (Instant::now(), self.cost(payer, amount));
@@ -50,7 +50,7 @@ impl Rate {
         }
     }
 
-    /// Takes a charge of one back.
+    /// Refunds a charge of one.
     pub(crate) fn refund(&mut self, payers: impl Iterator<Item = Payer>) {
         for payer in payers {
             let cost = self.cost(payer, 1);
@@ -67,7 +67,7 @@ impl Rate {
         Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
     }
 
-    /// Runs only when the table has doubled, so that it costs little for each charge.
+    /// Evicts full buckets. Runs only when the table has doubled, so the amortized cost of a charge is low.
     fn sweep(&mut self, now: Instant) {
         if self.full_at.len() >= self.swept_at.max(CLIENTS_SWEPT_AT) {
             self.full_at.retain(|_, full_at| *full_at > now);

@@ -1,4 +1,4 @@
-//! How much mail one network or account may send over time, and how fast it may try addresses that do not exist.
+//! Rate limits on the mail that one network or account sends, and on its attempts at addresses that do not exist.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -8,7 +8,7 @@ use super::limits::{
 };
 use super::{Client, Rate, Reached};
 
-/// See the module.
+/// The rate limits for messages, bytes and refused recipients.
 pub struct Senders(Mutex<Rates>);
 
 struct Rates {
@@ -41,7 +41,7 @@ impl Senders {
         Ok(())
     }
 
-    /// Counts bytes of a message. A message that has begun may overdraw the allowance.
+    /// Counts bytes of a message. A message that has begun may exceed the limit.
     pub fn count_bytes(&self, client: Client, bytes: u64) {
         self.rates().bytes.charge(client, bytes);
     }

@@ -1,6 +1,6 @@
-//! Turns for heavy commands: a few at a time for each account and for the node, in the order of their arrival.
+//! Limits concurrent heavy commands for each account and for the node. Permits are granted in order of arrival.
 //!
-//! Invariant: a command waits for its account first. So one account has only a few places in the node's queue.
+//! Invariant: a command waits for its account's permit first, so one account has only a few entries in the node's queue.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -10,13 +10,13 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::limits::{HEAVY_PER_ACCOUNT, HEAVY_PER_NODE};
 
-/// See the module.
+/// The semaphores for heavy commands.
 pub struct Turns {
     node: Arc<Semaphore>,
     accounts: Mutex<HashMap<AccountId, Weak<Semaphore>>>,
 }
 
-/// The right to run one heavy command, until it is dropped.
+/// The permit to run one heavy command. Dropping it releases the permit.
 pub struct Turn {
     _permits: [OwnedSemaphorePermit; 2],
 }
@@ -31,7 +31,7 @@ impl Default for Turns {
 }
 
 impl Turns {
-    /// Waits for a turn. Cancelling it loses only the place in the queue.
+    /// Waits for a permit. Cancelling loses only the position in the queue.
     pub async fn take(&self, account: AccountId) -> Turn {
         let own = self.of(account).acquire_owned().await;
         let common = self.node.clone().acquire_owned().await;

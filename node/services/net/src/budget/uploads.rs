@@ -1,4 +1,4 @@
-//! Memory, disk and time of unfinished messages.
+//! Limits the memory, disk space and time of unfinished messages.
 //!
 //! Invariants
 //! - A message is charged for what it holds, not for what its client announces. Dropping the [`Upload`] ends the charge.
@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use mailstore::front::Footprint;
-// Stops with the clock of a test.
+// Tests can pause this clock.
 use tokio::time::Instant;
 
 use super::limits::{
@@ -21,7 +21,7 @@ use super::limits::{
 use super::{Client, Payer, Reached};
 use crate::client_network::NetworkSize;
 
-/// The unfinished messages of a node. Clones count together.
+/// The unfinished messages of a node. Clones share the counts.
 #[derive(Clone)]
 pub struct Uploads(Arc<Mutex<Pools>>);
 
@@ -41,11 +41,11 @@ struct Pool {
 pub struct Upload {
     uploads: Uploads,
     client: Client,
-    /// What the message that arrives is charged.
+    /// The charge for the message that is arriving.
     current: Footprint,
-    /// What the messages before it are charged.
+    /// The charge for the earlier messages.
     earlier: Footprint,
-    /// When it is too far behind the least rate.
+    /// When it falls too far behind the minimum rate.
     too_slow_at: Instant,
     ends_at: Instant,
 }
@@ -61,7 +61,7 @@ impl Default for Uploads {
 }
 
 impl Uploads {
-    /// Begins a message that has to be whole `within` this time, or refuses it.
+    /// Begins a message that must be complete `within` this time, or refuses it.
     pub fn begin(&self, client: Client, within: Duration) -> Result<Upload, Reached> {
         let now = Instant::now();
         let mut upload = Upload {
@@ -82,7 +82,7 @@ impl Uploads {
         self.pools().disk.bytes_max = bytes.clamp(UPLOAD_DISK_BYTES_MIN, UPLOAD_DISK_BYTES_MAX);
     }
 
-    /// What all messages are charged.
+    /// Returns the total charge of all messages.
     pub fn held(&self) -> Footprint {
         let pools = self.pools();
         Footprint {
@@ -97,13 +97,13 @@ impl Uploads {
 }
 
 impl Upload {
-    /// So many more bytes have arrived. They earn the message time.
+    /// Records received bytes, which extends the deadline.
     pub fn count_arrived(&mut self, bytes: usize) {
         let earned = Duration::from_secs(bytes as u64) / UPLOAD_BYTES_PER_SECOND_MIN;
         self.too_slow_at = (self.too_slow_at + earned).min(Instant::now() + UPLOAD_LAG_MAX);
     }
 
-    /// Charges what the message holds now. After a refusal the caller gives the message up.
+    /// Charges what the message holds now. After a refusal the caller aborts the message.
     pub fn hold(&mut self, footprint: Footprint) -> Result<(), Reached> {
         let mut pools = self.uploads.pools();
         let memory_bytes = footprint.memory_bytes + UPLOAD_BUFFER_BYTES;
@@ -122,7 +122,7 @@ impl Upload {
         Ok(())
     }
 
-    /// The message is whole and waits for another one. It stays charged with `kept`.
+    /// Completes the current message while more follow. It stays charged with `kept`.
     pub fn next_message(&mut self, kept: Footprint) -> Result<(), Reached> {
         self.hold(kept)?;
         let current = std::mem::take(&mut self.current);
@@ -133,13 +133,13 @@ impl Upload {
         Ok(())
     }
 
-    /// The message that arrives is given up. The messages before it stay charged.
+    /// Releases the charge of the current message, which was aborted. Earlier messages stay charged.
     pub fn release_message(&mut self) {
         let charged = std::mem::take(&mut self.current);
         self.uploads.pools().release(self.client, charged);
     }
 
-    /// Shortens the time for the whole.
+    /// Shortens the overall deadline.
     pub fn end_within(&mut self, within: Duration) {
         self.ends_at = self.ends_at.min(Instant::now() + within);
     }
@@ -188,7 +188,7 @@ impl Pool {
         self.percent(percent) / if is_crowded { CROWDED_DIVISOR } else { 1 }
     }
 
-    /// Raises the charge of one message to `wanted`. Returns whether there was room.
+    /// Raises the charge of one message to `wanted`. Returns whether the budget allowed it.
     fn grow(&mut self, client: Client, charged: &mut u64, wanted: u64) -> bool {
         if wanted <= *charged {
             return true;

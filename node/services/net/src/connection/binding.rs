@@ -1,4 +1,4 @@
-//! Channel bindings (RFC 5056): values by which a client can tell that its TLS session ends at this node.
+//! Channel bindings (RFC 5056): values that let a client verify that its TLS session ends at this node.
 //!
 //! Invariant: only TLS 1.3 has them here. Below it clients expect `tls-unique`, which rustls does not give.
 
@@ -9,10 +9,10 @@ use rustls::sign::CertifiedKey;
 use rustls::{ProtocolVersion, ServerConnection};
 use x509_parser::parse_x509_certificate;
 
-/// Those of one TLS session.
+/// The channel bindings of one TLS session.
 pub struct Bindings {
     exporter: [u8; 32],
-    /// What the node shows to this client.
+    /// The certificate that the node served to this client.
     certificate: Option<Arc<CertifiedKey>>,
 }
 

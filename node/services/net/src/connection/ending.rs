@@ -26,7 +26,7 @@ pub enum Socket<'a> {
     Unix(&'a UnixStream),
 }
 
-/// A stream that can name the socket below it.
+/// A stream that exposes its underlying socket.
 pub trait OnSocket {
     /// `None` for a stream in memory.
     fn socket(&self) -> Option<Socket<'_>>;
@@ -99,7 +99,7 @@ impl Connection {
 }
 
 async fn closes_without_error(tcp: &TcpStream) -> bool {
-    // Below TLS: a peer that has closed would answer an alert with a reset. This fails only if the socket is CLOSED already.
+    // Bypass TLS: a peer that has closed would answer an alert with a reset. This fails only if the socket is CLOSED already.
     let _ = shutdown(tcp.as_raw_fd(), Shutdown::Write);
     // A socket has a peer until it is CLOSED. No event announces that state.
     let mut pause = ACKNOWLEDGED_PAUSE_MIN;

@@ -8,7 +8,7 @@ pub const CLIENT_ENDS_WITHIN: Duration = Duration::from_secs(1);
 pub const ACKNOWLEDGED_WITHIN: Duration = Duration::from_secs(3);
 /// Time between the closing alert of a TLS client and its FIN. A client that takes longer waits for our alert.
 pub const FIN_AFTER_ALERT_WITHIN: Duration = Duration::from_millis(100);
-/// First pause between two looks at such a connection. Each further pause is twice as long.
+/// Initial interval for polling such a connection. It doubles after each poll.
 pub const ACKNOWLEDGED_PAUSE_MIN: Duration = Duration::from_millis(1);
 
 mail_model::limits_table!("node: delivery":

@@ -1,101 +1,101 @@
-//! What kinds of events there are. `docs/admin/events.md` has a part for each; a test holds it to this list.
+//! The kinds of events. `docs/admin/events.md` has a section for each; a test checks it against this list.
 
-/// The kind of an event, as programs know it. A name is never given another meaning.
+/// The machine-readable kind of an event. A name never changes its meaning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum EventKind {
-    /// A node serves.
+    /// A node has started serving.
     NodeStarted,
-    /// A node was told to stop.
+    /// A node was asked to stop.
     NodeStops,
     /// A node does not answer another one.
     NodeSilent,
-    /// It does again.
+    /// A silent node answers again.
     NodeBack,
     /// The clock of a node is wrong.
     ClockOff,
-    /// It is right again.
+    /// The clock of a node is correct again.
     ClockRight,
     /// A machine has no data for the time zone of the cluster.
     TimeZoneMissing,
     /// A node has begun to hold the floating addresses.
     AddressTaken,
-    /// A node cannot hold them.
+    /// A node cannot hold the floating addresses.
     AddressFailed,
     /// A background worker has panicked.
     WorkerFailed,
     /// Somebody has tried many passwords at an account.
     PasswordGuessing,
-    /// An allowance holds mail for other sites.
+    /// A rate limit is holding back mail for other sites.
     MailHeld,
     /// A node could not read its certificate again, and keeps the old one.
     ReloadFailed,
-    /// A node has read its certificate for mail programs again.
+    /// A node has reloaded its certificate for mail clients.
     NodeReloaded,
     /// A CA has issued a certificate that the cluster ordered.
     CertificateIssued,
-    /// An order has brought no certificate.
+    /// A certificate order has failed.
     CertificateFailed,
     /// The cluster has made or withdrawn DKIM keys, or other ones sign for a domain.
     DkimChanged,
     /// A node does not use one of its sender addresses.
     SenderUnfit,
-    /// A host of a filter gives a node no verdicts.
+    /// A filter host returns no verdicts to a node.
     FilterFailed,
-    /// It does again.
+    /// A filter host returns verdicts again.
     FilterBack,
     /// A node cannot write the backup.
     BackupFailed,
-    /// It can again.
+    /// A node can write the backup again.
     BackupBack,
     /// The archived log of some groups has a gap.
     BackupGap,
     /// The directory has a later key for a node.
     KeyRenewed,
-    /// A node cannot renew its key, has one that no longer counts, or lacks the secrets of the cluster.
+    /// A node cannot renew its key, has one that is no longer valid, or lacks the secrets of the cluster.
     KeyFailed,
     /// No node could open the secrets of the cluster, and they were replaced.
     SecretsLost,
     /// An administrator has changed something.
     AdminChange,
-    /// A shelf ended its work.
+    /// A shelf has failed.
     ShelfFailed,
-    /// Calls into it have not returned.
+    /// I/O calls to a shelf have not returned.
     ShelfStalled,
-    /// It cannot be reached or read.
+    /// A shelf cannot be reached or read.
     ShelfLinkDown,
-    /// It is damaged, or has lost what it acknowledged.
+    /// A shelf is damaged, or has lost acknowledged writes.
     ShelfDamaged,
-    /// It has little room or none.
+    /// A shelf has little or no free space.
     ShelfFull,
-    /// It has room again.
+    /// A shelf has free space again.
     ShelfRoom,
     /// Groups have dropped deleted mail before its time, since their shelves fill up.
     DeletedDropped,
     /// Undeliverable mail was removed before its time, since it exceeded its size limit.
     UndeliverableDropped,
-    /// All that it has was read, and nothing is damaged.
+    /// A scrub has completed and found no damage.
     ShelfScrubbed,
     /// Damaged pieces were replaced by good ones.
     ShelfMended,
     /// A scrub found damaged pieces, and not all of them could be replaced.
     ShelfUnmended,
-    /// It is in use again, and leads nothing yet.
+    /// A shelf is in use again, and leads no group yet.
     ShelfBack,
-    /// It was drained, and has nothing left.
+    /// A drained shelf is empty.
     ShelfEmpty,
-    /// It goes on, and leads nothing for now.
+    /// A shelf stays in use, but leads no group for now.
     ShelfSuspect,
-    /// It has been well for a while, and may lead.
+    /// A shelf has completed its probation, and may lead.
     ShelfHealthy,
     /// A lost replica gets a successor.
     ReplicaPlanned,
-    /// It has taken the place.
+    /// A successor has replaced its predecessor.
     GroupWhole,
     /// A group is added, or its number of replicas changes.
     SeatsChanged,
-    /// A group goes on from one replica, as an administrator wants.
+    /// An administrator has recovered a group from one replica.
     GroupRecovered,
-    /// The cluster was founded from the backup of another one.
+    /// The cluster was bootstrapped from the backup of another one.
     ClusterRestored,
     /// A replica has another state than most of its group.
     CopyDiffers,
@@ -224,7 +224,7 @@ impl EventKind {
         }
     }
 
-    /// Whether it is bad news.
+    /// Whether the event reports a problem.
     pub(crate) fn is_trouble(self) -> bool {
         matches!(
             self,

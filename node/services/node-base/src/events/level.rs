@@ -1,10 +1,10 @@
-//! The level that the cluster may use, as far as this node has heard, and what the journal is told when it rises.
+//! The level that the cluster may use, as last seen by this node, and the journal text for a raise.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
 use mail_model::LevelMark;
 
-/// A cheap handle to what was heard last.
+/// A cheap handle to the last level seen.
 #[derive(Clone, Default)]
 pub struct AllowedLevel(Arc<Mutex<Option<LevelMark>>>);
 
@@ -14,8 +14,8 @@ impl AllowedLevel {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Takes note of what the directory says. Gives the line for the journal when that is more than before; what a node
-    /// hears first is no news.
+    /// Records the level from the directory. Returns the journal text if the level has risen. The first level that a node sees
+    /// does not count as a rise.
     pub fn hear(&self, allowed: &LevelMark) -> Option<String> {
         let mut heard = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let before = heard.replace(allowed.clone());
@@ -45,7 +45,7 @@ mod tests {
             "the groups of the cluster take up level 2, which needs holdfast 0.3.0 or later"
         );
         assert_eq!((allowed.hear(&second), allowed.heard()), (None, Some(second.clone())));
-        // The directory has gone on from a copy that had not heard of it.
+        // The directory was recovered from a replica that lacked the raise.
         assert_eq!(allowed.hear(&first), None);
         assert!(allowed.hear(&second).is_some());
     }

@@ -1,11 +1,10 @@
-//! What this node has to tell the journal of the cluster, until the system group has taken it.
+//! Queues this node's events for the cluster's journal until the system group has accepted them.
 //!
 //! Invariants
-//! - To note something never waits and never fails; what there is no room for any more is counted, and is in the trace.
-//! - Events are told in the order in which they were noted, each once: what may have been taken is told again as it was,
-//!   and the directory knows it by that.
-//! - What waits is also in a file, so that a restart does not lose it. A file that cannot be written or read costs that
-//!   alone.
+//! - Recording an event never blocks and never fails. If the queue is full, the event is only counted and logged.
+//! - Events reach the journal in order, each once. A retry sends the same event, so the directory can detect the duplicate.
+//! - The queue is also saved to a file, so that it survives a restart. If that file cannot be written or read, only this
+//!   protection is lost.
 
 mod kind;
 mod level;
@@ -27,10 +26,10 @@ pub use self::level::AllowedLevel;
 use crate::clock::now_ms;
 use crate::limits::{EVENTS_RETRY_EVERY, EVENTS_SAVED_WITHIN, EVENTS_SERIES_WITHIN, EVENTS_WAITING_MAX};
 
-/// Its file in the state directory.
+/// The file of pending events in the state directory.
 const FILE: &str = "untold-events";
 
-/// A cheap handle to what waits to be told.
+/// A cheap handle to the queue of pending events.
 #[derive(Clone)]
 pub struct Journal {
     inner: Arc<Inner>,
@@ -42,12 +41,12 @@ struct Inner {
     /// An event that waits for more lines. Lock it before `queue`.
     series: Mutex<Option<Event>>,
     queue: Mutex<VecDeque<Event>>,
-    /// Its length, for who waits for news, or for the end of them.
+    /// The queue length, for tasks that wait for new events or for an empty queue.
     waiting: watch::Sender<usize>,
 }
 
 impl Journal {
-    /// Begins with what an earlier process of this node did not come to tell.
+    /// Loads the events that an earlier process of this node left pending.
     pub fn open(state_dir: &Path, node: NodeId) -> Self {
         let file = state_dir.join(FILE);
         let queue = VecDeque::from(read(&file));
@@ -64,19 +63,19 @@ impl Journal {
         }
     }
 
-    /// Notes what happened to `subject`, in a line for people.
+    /// Records an event about `subject`, with a human-readable line.
     pub fn note(&self, kind: EventKind, subject: Subject, text: impl Into<String>) {
         self.note_with(kind, subject, text, Vec::new());
     }
 
-    /// The same with what was seen that says so, a line each.
+    /// Records an event with supporting evidence, one observation per line.
     pub fn note_with(&self, kind: EventKind, subject: Subject, text: impl Into<String>, evidence: Vec<String>) {
         self.end_series();
         self.enqueue(self.event(kind, subject, text.into(), evidence));
     }
 
-    /// Notes one line about this node. Lines that follow soon under the same text join its event, so that a script with thousands of
-    /// changes does not push all else out of the journal.
+    /// Records one line about this node. Lines that follow soon with the same text join its event, so that a script with
+    /// thousands of changes does not push everything else out of the journal.
     pub fn note_in_series(&self, kind: EventKind, text: String, line: String) {
         let event = self.event(kind, Subject::Node(self.inner.node), text, vec![line]);
         let mut series = self.series();
@@ -96,7 +95,7 @@ impl Journal {
         }
     }
 
-    /// Waits for no more lines.
+    /// Closes the open series and queues its event.
     pub fn end_series(&self) {
         if let Some(event) = self.series().take() {
             self.enqueue(event);
@@ -107,7 +106,7 @@ impl Journal {
         self.inner.series.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Makes an event, counts it, and writes it into the trace.
+    /// Builds an event, counts it, and logs it.
     fn event(&self, kind: EventKind, subject: Subject, text: String, evidence: Vec<String>) -> Event {
         let name = kind.as_str();
         metrics::counter!("holdfast_events_total", "kind" => name).increment(1);
@@ -129,7 +128,7 @@ impl Journal {
     fn enqueue(&self, event: Event) {
         let mut queue = self.queue();
         if queue.len() >= EVENTS_WAITING_MAX {
-            // The first ones say how it began.
+            // Drop the newest event: the oldest ones show how the problem began.
             metrics::counter!("holdfast_events_lost_total").increment(1);
             return;
         }
@@ -137,7 +136,7 @@ impl Journal {
         self.inner.waiting.send_replace(queue.len());
     }
 
-    /// Tells the directory, again and again until it has taken everything; never ends.
+    /// Sends pending events to the directory, with retries. Never returns.
     pub async fn run(self, directory: Directory) {
         let mut news = self.inner.waiting.subscribe();
         let mut saving = None;
@@ -150,11 +149,11 @@ impl Journal {
                 match directory.change(command).await {
                     Ok(_) => self.forget(taken),
                     Err(ChangeError::Rejected(rejection)) if rejection != Rejection::NotFounded => {
-                        tracing::error!(%rejection, "events that the journal does not take");
+                        tracing::error!(%rejection, "the journal rejected these events; they are dropped");
                         self.forget(taken);
                     }
                     Err(error) => {
-                        tracing::debug!(%error, "the journal takes no events yet");
+                        tracing::debug!(%error, "failed to send events to the journal, will retry");
                         sleep(EVENTS_RETRY_EVERY).await;
                         self.save(&mut saving).await;
                     }
@@ -164,12 +163,12 @@ impl Journal {
         }
     }
 
-    /// What the journal has not taken yet, the oldest first.
+    /// Returns the pending events, oldest first.
     pub fn untold(&self) -> Vec<Event> {
         self.queue().iter().cloned().collect()
     }
 
-    /// Waits until everything noted is in the journal. Cancel safe.
+    /// Waits until all recorded events are in the journal. Cancel safe.
     pub async fn told(&self) {
         self.end_series();
         let _ = self.inner.waiting.subscribe().wait_for(|waiting| *waiting == 0).await;
@@ -190,7 +189,7 @@ impl Journal {
         self.inner.waiting.send_replace(queue.len());
     }
 
-    /// Puts into the file what waits now. A state directory that hangs holds up one thread, and no event for long.
+    /// Saves the pending events to the file. A hung state directory blocks one thread, and delays events only briefly.
     async fn save(&self, before: &mut Option<JoinHandle<()>>) {
         if before.as_ref().is_some_and(|saving| !saving.is_finished()) {
             return;
@@ -200,14 +199,14 @@ impl Journal {
             let events = journal.untold();
             let file = &journal.inner.file;
             if let Err(error) = write(file, events) {
-                tracing::warn!(file = %file.display(), %error, "events that wait cannot be kept over a restart");
+                tracing::warn!(file = %file.display(), %error, "failed to save pending events; a restart would lose them");
             }
         }));
         let _ = timeout(EVENTS_SAVED_WITHIN, saving).await;
     }
 }
 
-/// One that is cut short by a crash does not read, and is as good as none.
+/// Writes the file. A file that a crash truncates fails to parse, and is ignored.
 fn write(file: &Path, events: Vec<Event>) -> io::Result<()> {
     if !events.is_empty() {
         return std::fs::write(file, NoteEvents { events }.to_bytes());
@@ -227,7 +226,7 @@ fn read(file: &Path) -> Vec<Event> {
     match read {
         Ok(waiting) => waiting.events,
         Err(error) => {
-            tracing::warn!(file = %file.display(), error, "events of before the restart cannot be read");
+            tracing::warn!(file = %file.display(), error, "failed to read the pending events from before the restart");
             Vec::new()
         }
     }
