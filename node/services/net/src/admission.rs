@@ -1,14 +1,14 @@
-//! Admission control for connections. In this table an anonymous client is one that has not logged in and is not trusted.
+//! Admission control for connections. Here an unauthenticated client is one that has not logged in and is not trusted.
 //!
 //! | limit reached | a further connection |
 //! |---|---|
 //! | the rate of a host, site or provider; the connections of a host | is refused |
-//! | the connections of a site or provider | displaces the oldest anonymous client of that network |
-//! | the connections of the node | displaces the oldest anonymous client, and is refused if there is none |
+//! | the connections of a site or provider | displaces the oldest unauthenticated client of that network |
+//! | the connections of the node | displaces the oldest unauthenticated client, and is refused if there is none |
 //! | the connections of an account | cannot log in |
 //!
 //! Invariants
-//! - A connection counts until its ticket is dropped or it is displaced. Only anonymous clients are displaced.
+//! - A connection counts until its ticket is dropped or it is displaced. Only unauthenticated clients are displaced.
 //! - A refused connection costs its client nothing, and displaces nobody.
 //! - A login refunds the slot and the rate charge of the client's networks, because many users can share one address.
 
