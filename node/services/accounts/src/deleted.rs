@@ -1,9 +1,9 @@
-//! Background work for the deleted mail that undelete keeps (DESIGN M15). Every node follows the policy. In the groups that it leads,
-//! it drops that mail when its time is over, or earlier when their voters fill up.
+//! Background work for the deleted mail that undelete retains (DESIGN M15). Every node follows the policy. In the groups that it
+//! leads, it drops that mail when the retention period ends, or earlier when their voters run low on space.
 //!
 //! Invariants
-//! - Only a fresh read of the policy ends the time of any mail. The copy here only says where to look.
-//! - A round drops one portion for room. The disks show what that has gained before the next round.
+//! - Mail expires only on a fresh read of the policy. The local copy only selects candidates.
+//! - A round that frees space drops one portion. The disks show the gain before the next round.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -32,12 +32,12 @@ pub const DROP_REASONS: [&str; 2] = [FOR_AGE, FOR_ROOM];
 const FOR_AGE: &str = "age";
 const FOR_ROOM: &str = "room";
 
-/// For how many days a policy keeps deleted mail.
+/// The number of days for which a policy retains deleted mail.
 pub fn undelete_days(policy: &Policy) -> u32 {
     policy.undelete_days.unwrap_or(UNDELETE_DAYS_DEFAULT)
 }
 
-/// See the module.
+/// The worker that drops deleted mail, by age or to free space.
 pub struct DeletedKeeper {
     pub store: Mailstore,
     pub directory: Directory,
@@ -67,7 +67,7 @@ impl DeletedKeeper {
         loop {
             sleep(SWEEP_EVERY).await;
             if let Err(error) = drop_old(&self.store, &self.directory, now_ms()).await {
-                tracing::debug!(%error, "old deleted mail is looked at later");
+                tracing::debug!(%error, "failed to check for expired deleted mail, will retry");
             }
         }
     }
@@ -96,7 +96,8 @@ impl DeletedKeeper {
     }
 }
 
-/// Drops what is older than the policy allows. The clock of this node only saves entries: groups decide by log time.
+/// Drops deleted mail that is older than the policy allows. The local clock only avoids needless entries: groups decide by log
+/// time.
 async fn drop_old(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
     let kept_ms = |policy: Policy| u64::from(undelete_days(&policy)) * 86_400_000;
     let due_by_ms = now_ms.saturating_sub(kept_ms(directory.policy(Read::Local).await?));
@@ -115,19 +116,19 @@ async fn drop_old(store: &Mailstore, directory: &Directory, now_ms: u64) -> Resu
 async fn drop_deleted(store: &Mailstore, group: GroupId, goal: DropDeleted, reason: &'static str) -> Dropped {
     let (dropped, outcome) = store.drop_deleted(group, goal).await;
     if let Err(error) = outcome {
-        tracing::debug!(%group, %error, reason, "deleted mail is dropped later");
+        tracing::debug!(%group, %error, reason, "failed to drop deleted mail, will retry");
     }
     counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(dropped.messages);
     dropped
 }
 
-/// The bytes that one group frees in a round. A node knows only the sizes of its own shelves, and takes them for usual ones.
+/// The bytes that one group frees in a round. A node knows only the sizes of its own shelves, and assumes that they are typical.
 fn portion(shelves_bytes: impl Iterator<Item = u64>, replicas: usize) -> u64 {
     let of_shelves = shelves_bytes.map(|bytes| (bytes / 1_000 * DROPPED_PERMILLE).min(DROPPED_BYTES_MAX));
     (of_shelves.sum::<u64>() / replicas.max(1) as u64).max(1)
 }
 
-/// What was dropped for room since the last event.
+/// Totals of the mail dropped to free space since the last event.
 #[derive(Default)]
 struct Untold {
     groups: BTreeSet<u32>,

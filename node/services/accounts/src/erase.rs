@@ -1,9 +1,9 @@
-//! Background work of the groups that this node leads: the mail of removed accounts is erased once its time is over.
-//! `docs/developer/directory.md` has the states.
+//! Erases the mail of removed accounts after the retention period, in the groups that this node leads.
+//! `docs/developer/directory.md` describes the states.
 //!
 //! Invariants
-//! - Nothing is erased before the directory has committed that the account cannot come back. The copy here only says where to
-//!   look: the directory may have gone on without it, and have the account in use.
+//! - Nothing is erased before the directory has committed that the account cannot be restored. The local copy only selects
+//!   candidates: it may be stale, and the account may be in use again.
 //! - Every step may be repeated, by this node or by the next leader.
 
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ use mailstore::{Mailstore, StoreError};
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
 
-/// Why an account waits for the next turn.
+/// Why an erasure is deferred to the next round.
 #[derive(Debug, thiserror::Error)]
 enum PutOff {
     /// The directory refuses, or cannot be reached.
@@ -27,7 +27,7 @@ enum PutOff {
     Group(#[from] StoreError),
 }
 
-/// Erases until it is dropped.
+/// The worker that erases the mail of removed accounts.
 pub struct Eraser {
     store: Mailstore,
     directory: Directory,
@@ -44,14 +44,14 @@ impl Worker for Eraser {
         loop {
             turns.tick().await;
             if let Err(error) = self.turn(now_ms()).await {
-                tracing::debug!(%error, "removed accounts are looked at later");
+                tracing::debug!(%error, "failed to list removed accounts, will retry");
             }
         }
     }
 }
 
 impl Eraser {
-    /// For the groups that this node leads at each time; the mail of a removed account is kept for `kept`.
+    /// Works on whichever groups this node currently leads. The mail of a removed account is retained for `kept`.
     pub fn new(store: Mailstore, directory: Directory, kept: Duration) -> Self {
         let kept_ms = u64::try_from(kept.as_millis()).unwrap_or(u64::MAX);
         Self {
@@ -61,7 +61,7 @@ impl Eraser {
         }
     }
 
-    /// One turn over the removed accounts of all groups that this node leads.
+    /// Runs one round over the removed accounts of all groups that this node leads.
     async fn turn(&self, now_ms: u64) -> Result<(), Unavailable> {
         let led = self.store.led_groups().into_iter();
         let mut steps: BTreeMap<GroupId, usize> = led.map(|group| (group, SWEEPS_PER_TURN)).collect();
@@ -77,7 +77,7 @@ impl Eraser {
                     // It was restored meanwhile, or has to be kept for longer by log time.
                     Ok(()) | Err(PutOff::Directory(ChangeError::Rejected(_))) => {}
                     Err(error) => {
-                        tracing::debug!(account = %removed.account, %group, %error, "a removed account is erased later");
+                        tracing::debug!(account = %removed.account, %group, %error, "failed to erase a removed account, will retry");
                         *left = 0;
                     }
                 }
@@ -93,13 +93,13 @@ impl Eraser {
         Ok(())
     }
 
-    /// Looks at the clock of this node, which only saves questions: the directory decides by log time.
+    /// Uses the local clock, only to avoid needless requests: the directory decides by log time.
     fn is_due(&self, removed: &RemovedSummary, now_ms: u64) -> bool {
         let record = &removed.record;
         record.is_erased || record.removed_ms.saturating_add(self.kept_ms) <= now_ms
     }
 
-    /// Goes on with one account, for as many steps as its group has left in this turn.
+    /// Continues to erase one account, for as many steps as its group has left in this round.
     async fn erase(&self, removed: &RemovedSummary, left: &mut usize) -> Result<(), PutOff> {
         let (account, group) = (removed.account, removed.record.group);
         let kept_ms = self.kept_ms;
@@ -128,8 +128,7 @@ mod tests {
 
     use super::*;
 
-    /// Time for which the mail of a removed account is kept here. The log time of this directory passes with its entries, a second
-    /// with each.
+    /// Retention of a removed account's mail in these tests. Each directory entry advances log time by one second.
     const KEPT: Duration = Duration::from_secs(3);
 
     /// A group with an account that the directory knows, and the worker.

@@ -1,8 +1,8 @@
-//! Accounts from the first to the last day. Making one whole takes an entry in the directory and mailboxes in its group; [`erase`]
-//! ends what a removed one has left, and [`deleted`] what its owner has deleted.
+//! The life cycle of accounts. Creating one takes an entry in the directory and mailboxes in its group. [`erase`] erases the mail
+//! of removed accounts, and [`deleted`] drops the mail that owners have deleted.
 //!
-//! The directory gives the id first, in state Creating; the group makes the mailboxes; then the account becomes active.
-//! A crash in between leaves an account that defers its mail and that the same call finishes.
+//! The directory first assigns the id, in state Creating. The group then creates the mailboxes, and the account becomes active.
+//! After a crash in between, mail to the account is deferred, and repeating the call completes it.
 
 mod deleted;
 mod erase;
@@ -16,7 +16,7 @@ use mailstore::{Mailstore, StoreError};
 pub use self::deleted::{DROP_REASONS, DeletedKeeper, undelete_days};
 pub use self::erase::Eraser;
 
-/// Why an account was not made.
+/// Why an account was not created.
 #[derive(Debug, thiserror::Error)]
 pub enum CreateError {
     /// Its password cannot be used.
@@ -25,23 +25,23 @@ pub enum CreateError {
     /// The directory refuses, or cannot be reached.
     #[error(transparent)]
     Directory(#[from] ChangeError),
-    /// The directory cannot be asked now; the same call again goes on from there.
+    /// The directory is unavailable. Repeating the call resumes the creation.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
-    /// Its group cannot be reached; the same call again goes on from there.
+    /// The account's group cannot be reached. Repeating the call resumes the creation.
     #[error("the mailboxes of account {account} could not be made, try again: {source}")]
     Mailboxes {
         /// The account, in state Creating.
         account: AccountId,
-        /// Why not.
+        /// The cause.
         source: StoreError,
     },
 }
 
-/// Makes an account with its mailboxes. `quota_bytes` of `None` is the policy's.
+/// Creates an account with its mailboxes. If `quota_bytes` is `None`, the policy's default applies.
 ///
 /// # Errors
-/// See [`CreateError`]; nothing is half usable.
+/// See [`CreateError`]. A partly created account cannot be used.
 pub async fn create(
     directory: &Directory,
     store: &Mailstore,
@@ -57,7 +57,7 @@ pub async fn create(
         quota_bytes,
     };
     let NewAccount { account, group, .. } = directory.add_account(command).await?;
-    // The mail group knows no policy: what counts there is the quota that results from it.
+    // The mail group does not know the policy, so it gets the effective quota.
     let default_bytes = directory.policy(Read::Fresh).await?.default_quota_bytes;
     let quota_bytes = quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
     let mailboxes = async {

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-/// Time between two rounds that drop deleted mail for room. Logs are purged and garbage is collected meanwhile.
+/// Interval between rounds that drop deleted mail to free space. Logs are purged and garbage is collected in between.
 pub const DROPPED_EVERY: Duration = Duration::from_secs(30);
-/// What all groups of a shelf free in such a round, in thousandths of it. The collector leaves less garbage than that alone.
+/// Space that all groups of a shelf free in one round, in thousandths of the shelf. The collector ignores less garbage than that.
 pub const DROPPED_PERMILLE: u64 = 5;
-/// The most bytes of that: the collector gains no more in one round, since it also copies the bodies that stay.
+/// Upper bound on that space: the collector reclaims no more in one round, because it also copies the live bodies.
 pub const DROPPED_BYTES_MAX: u64 = 128 << 20;
 /// How often a node reads from the policy whether deleted mail is kept.
 pub const UNDELETE_POLICY_EVERY: Duration = Duration::from_secs(1);

@@ -1,15 +1,15 @@
-//! Ends the sessions of whoever is locked out: at every node, by the directory's change feed.
+//! Ends the sessions of locked-out users on every node, driven by the directory's change feed.
 //!
-//! A session that has logged in holds a [`Pass`]. One task per node follows the directory; when an account is closed or
-//! removed, or loses a password, it looks who holds a pass for it and ends those that are no longer good.
+//! A logged-in session holds a [`Pass`]. One task per node follows the directory. When an account is closed or removed, or loses
+//! a password, the task revokes the passes of that account that are no longer valid.
 //!
 //! Invariants
-//! - A pass is looked at once after it was given: what changed between the log-in and the pass is not missed.
-//! - A pass ends only by an administrator's call, or on what ReadIndex has confirmed (DESIGN D16). Until that can be
-//!   had, the account stays in doubt and is looked at again.
-//! - A pass ends once, and for ever.
+//! - Each pass is checked once after it is issued, so a change between the log-in and the pass is not missed.
+//! - A pass is revoked only by an administrator's call, or on a read that ReadIndex has confirmed (DESIGN D16). Until such a read
+//!   succeeds, the check of the account stays pending and is retried.
+//! - Revocation is permanent.
 //!
-//! Must not know: protocols, and how they say good-bye.
+//! Must not know: protocols, and how they close a session.
 
 mod holders;
 
@@ -40,7 +40,7 @@ struct Shared {
     directory: Directory,
     /// Locked for look-ups only, never across an await.
     registry: Mutex<Registry>,
-    /// There is a doubt.
+    /// Signals that a check is pending.
     doubt: Notify,
 }
 
@@ -48,11 +48,11 @@ struct Shared {
 struct Registry {
     passes: BTreeMap<(AccountId, u64), Given>,
     next: u64,
-    /// Accounts to look at, and how.
+    /// Accounts with a pending check, and the kind of read that it needs.
     doubts: BTreeMap<AccountId, Read>,
 }
 
-/// A pass, as the registry knows it.
+/// The registry's record of a pass.
 struct Given {
     holder: Holder,
     credential_version: u64,
@@ -60,7 +60,7 @@ struct Given {
     end: CancellationToken,
 }
 
-/// The right of a session to go on. Given back when it is dropped.
+/// A session's permission to continue. Dropping it removes it from the registry.
 pub struct Pass {
     shared: Arc<Shared>,
     account: AccountId,
@@ -71,10 +71,10 @@ pub struct Pass {
 impl Worker for Access {
     const NAME: &'static str = "access";
 
-    /// Ends passes until the node stops.
+    /// Revokes passes until the node stops.
     async fn work(&self) {
         let mut feed = self.shared.directory.follow_access();
-        // After a panic, news may have been missed.
+        // After a panic, updates may have been missed.
         self.shared.registry().doubt(AccessNews::Anything);
         while self.wait(&mut feed).await {
             self.settle().await;
@@ -83,7 +83,7 @@ impl Worker for Access {
 }
 
 impl Access {
-    /// No pass is given yet. [`Access::run`] has to run for any to end.
+    /// Creates an empty registry. Passes are revoked only while [`Access::run`] runs.
     #[must_use]
     pub fn new(directory: Directory) -> Self {
         let shared = Shared {
@@ -95,7 +95,7 @@ impl Access {
         Self { shared }
     }
 
-    /// Gives a pass to a session of `user`.
+    /// Issues a pass to a session of `user`.
     #[must_use]
     pub fn admit(&self, user: &LoggedIn, protocol: &'static str, peer: IpAddr) -> Pass {
         let end = CancellationToken::new();
@@ -125,7 +125,7 @@ impl Access {
         }
     }
 
-    /// Waits for a doubt; `false` once the node stops.
+    /// Waits for a pending check. Returns `false` once the node stops.
     async fn wait(&self, feed: &mut AccessFeed) -> bool {
         let is_left = !self.shared.registry().doubts.is_empty();
         tokio::select! {
@@ -139,7 +139,7 @@ impl Access {
         true
     }
 
-    /// Looks at everybody in doubt. Who cannot be looked at now stays in doubt.
+    /// Runs all pending checks. A check that fails stays pending.
     async fn settle(&self) {
         let doubts = std::mem::take(&mut self.shared.registry().doubts);
         let looks = futures::stream::iter(doubts);
@@ -150,7 +150,7 @@ impl Access {
 
     async fn look(&self, account: AccountId, read: Read) {
         let directory = &self.shared.directory;
-        // A later pass may rest on a later read than those below. It brings a doubt of its own.
+        // A later pass may be based on a newer read than those below. It triggers its own check.
         let passes = (account, 0)..(account, self.shared.registry().next);
         if read == Read::Local
             && let Ok(record) = directory.account(account, Read::Local).await
@@ -169,7 +169,7 @@ impl Access {
                     .for_each(|given| given.end.cancel());
             }
             Err(error) => {
-                tracing::debug!(%account, %error, "sessions may have to end, which cannot be told for now");
+                tracing::debug!(%account, %error, "failed to check whether an account's sessions must end, will retry");
                 self.shared.registry().doubts.insert(account, Read::Fresh);
             }
         }
@@ -178,7 +178,7 @@ impl Access {
 
 impl Shared {
     fn registry(&self) -> MutexGuard<'_, Registry> {
-        // Maps without relations between them that a panic could break.
+        // A panic cannot leave the maps inconsistent: they are independent of each other.
         self.registry.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -199,7 +199,7 @@ impl Registry {
         self.passes.range(passes.clone()).map(|(_, given)| given)
     }
 
-    /// Those that are no longer good where the directory says this of the account.
+    /// The passes that are no longer valid, given the directory's record of the account.
     fn lost(&self, passes: &Range<(AccountId, u64)>, record: Option<&Account>) -> impl Iterator<Item = &Given> {
         let record = record.filter(|record| record.state == AccountState::Active);
         self.of(passes).filter(move |given| {
@@ -326,7 +326,7 @@ mod tests {
         let pass = admit(&cluster, &following.access, "pencil").await;
         assert!(!ends(&pass).await);
         cluster.change(DisableAccount { account: cluster.ann }).await;
-        // The event is there, and nobody has looked yet.
+        // The event is queued and not yet processed.
         cluster.client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(!ends(&pass).await);
         cluster.client.heal();

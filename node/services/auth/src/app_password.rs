@@ -1,6 +1,7 @@
-//! App passwords: the server draws one, its owner sees it once, and the directory keeps a hash and keys for SCRAM.
+//! App passwords: the server generates one, its owner sees it once, and the directory stores a hash and SCRAM keys.
 //!
-//! The hash is plain SHA-256. Nobody can guess so many random letters, and a log-in compares with all of an account's at no cost.
+//! The hash is plain SHA-256. The password is too long and random to guess, and a log-in can cheaply compare with all of an
+//! account's.
 
 use aws_lc_rs::{constant_time, digest};
 use base64::Engine;
@@ -18,7 +19,8 @@ const SCHEME: &str = "SHA-256";
 /// Without `l`, which people read as `1` or `I`.
 const LETTERS: &[u8] = b"abcdefghijkmnopqrstuvwxyz";
 
-/// A new app password and its credentials, for an account whose own password has `beside`. Takes a core for some 15 ms.
+/// Generates an app password and its credentials. `beside` holds the credentials of the account's own password. Takes about 15 ms
+/// of CPU.
 pub(super) fn make(beside: &[Credential]) -> (Secret, Vec<Credential>) {
     let mut random = rand::rng();
     let mut group = || String::from_iter([(); 4].map(|()| char::from(LETTERS[random.random_range(..LETTERS.len())])));
@@ -31,7 +33,7 @@ pub(super) fn make(beside: &[Credential]) -> (Secret, Vec<Credential>) {
     (password, credentials)
 }
 
-/// The id of the one among `all` that is `password`. Compares in constant time.
+/// Returns the id of the app password in `all` that matches `password`. Compares in constant time.
 pub(super) fn find(all: &[AppPassword], password: &Secret) -> Option<u64> {
     let hash = hash(password);
     let is_it = |kept: &Credential| {

@@ -15,7 +15,7 @@ pub(super) const SCHEME: &str = "ARGON2ID";
 
 const HASH_BYTES: usize = 32;
 
-/// A hash under a fresh salt; `None` when the system has no randomness to give.
+/// Hashes with a fresh salt. Returns `None` if the system's random source fails.
 pub(super) fn make(password: &[u8]) -> Option<String> {
     let params = Params::new(ARGON2_MEMORY_KIB, ARGON2_PASSES, ARGON2_LANES, Some(HASH_BYTES)).ok()?;
     let mut salt = [0; SALT_BYTES];
@@ -29,7 +29,7 @@ pub(super) fn make(password: &[u8]) -> Option<String> {
 pub(super) struct Hash(PasswordHash);
 
 impl Hash {
-    /// Reads a PHC string; `None` for one that does not count.
+    /// Parses a PHC string. Returns `None` if it is invalid or out of bounds.
     pub(super) fn read(value: &str) -> Option<Self> {
         let hash = PasswordHash::new(value).ok()?;
         let params = Params::try_from(&hash).ok()?;
@@ -40,7 +40,7 @@ impl Hash {
         (hash.algorithm.as_str() == "argon2id" && bearable && complete).then_some(Self(hash))
     }
 
-    /// A hash of no password, as costly as those made here.
+    /// A hash that matches no password and costs as much to check as a real one.
     pub(super) fn decoy() -> Option<Self> {
         let (salt, hash) = ([0u8; SALT_BYTES], [0u8; HASH_BYTES]);
         let (salt, hash) = (STANDARD_NO_PAD.encode(salt), STANDARD_NO_PAD.encode(hash));

@@ -1,8 +1,8 @@
-//! Log-in over the directory: by name and password, by SCRAM, or by a token.
+//! Log-in against the directory: by name and password, by SCRAM, or by a token.
 //!
-//! The order of one attempt: look at the local replica, wait for its turn and then for what the throttle asks, check; when
-//! that says no, read fresh and, where something newer is known, check again. Every way to "wrong" takes the same steps, so
-//! that time does not tell whether a name exists. Nobody can guess a token, so the throttle does not count those.
+//! An attempt reads the local replica, waits for a permit and for the throttle's delay, and checks the proof. If the check fails,
+//! it does a fresh read and checks again if the record has changed. Every denial takes the same steps, so timing does not reveal
+//! whether a name exists. Tokens cannot be guessed, so the throttle does not count them.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -30,59 +30,59 @@ use super::throttle::{Aim, Attempt, Standing, Throttle};
 use super::turns::{Turn, Turns};
 use super::{app_password, credential};
 
-/// Somebody who has proved to be the owner of an account.
+/// An authenticated owner of an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoggedIn {
     /// Which account.
     pub account: AccountId,
     /// The mail group that holds it.
     pub group: GroupId,
-    /// The address that the account is called by, whatever name was given.
+    /// The account's primary address, whichever name the client used.
     pub address: Address,
-    /// Of the credentials that were proved: others are newer or older.
+    /// The version of the credentials that were verified.
     pub credential_version: u64,
-    /// The id of the app password that was proved, if it was one.
+    /// The id of the app password, if the client used one.
     pub(crate) app_password: Option<u64>,
 }
 
 /// Whether `account` still has the password of this version, and this app password if there is one.
 pub(super) fn still_has(account: &Account, credential_version: u64, app_password: Option<u64>) -> bool {
-    // A version that is newer than the record was proved on a later read than this.
+    // A version newer than the record was verified on a later read than this one.
     credential_version >= account.credential_version
         && app_password.is_none_or(|id| account.app_passwords.iter().any(|app| app.id == id))
 }
 
-/// Why somebody is not let in.
+/// Why a log-in failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LoginError {
-    /// Permanent: no such name, or not its password; nobody is told which.
+    /// Permanent: unknown name or wrong password. The client does not learn which.
     #[error("name or password is wrong")]
     Denied,
     /// Permanent, with the reason for the log.
     #[error("the token is not valid")]
     BadToken(String),
-    /// Permanent: the client sees another TLS session than the node does, or was kept from checking that.
+    /// Permanent: the client sees a different TLS session than the node, or was prevented from checking that.
     #[error("the channel binding does not fit this connection")]
     BadBinding,
     /// Temporary: the node lacks the key of the token, and cannot ask the issuer.
     #[error("the keys of the token's issuer cannot be fetched at the moment")]
     NoIssuerKeys,
-    /// Permanent, until an administrator changes it. Said to those only who know the password.
+    /// Permanent, until an administrator changes it. Returned only if the password is right.
     #[error("the account is disabled")]
     Disabled,
-    /// Temporary: the account is being made.
+    /// Temporary: the account is being created.
     #[error("the account is not ready yet")]
     NotReady,
     /// Temporary: too many passwords are being checked.
     #[error("the server is busy checking passwords")]
     Busy,
-    /// Temporary: the password was not checked, since too many from there were wrong.
+    /// Temporary: the password was not checked, because too many from this network were wrong.
     #[error("too many wrong passwords from this network, try again tomorrow or from another one")]
     Stopped,
     /// Temporary: the password is right, but the account has all the connections that it may have.
     #[error("this account has too many connections, close some of them")]
     TooManyConnections,
-    /// Temporary: the directory cannot say no for certain.
+    /// Temporary: the directory cannot confirm a denial.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
 }
@@ -98,7 +98,7 @@ impl LoginError {
     }
 }
 
-/// What metrics call the ways in which a log-in may end.
+/// The metric labels for the outcomes of a log-in.
 pub const LOGIN_OUTCOMES: [&str; 3] = ["accepted", "denied", "unavailable"];
 
 /// Counts a log-in in the metrics.
@@ -119,17 +119,17 @@ impl From<Busy> for LoginError {
     }
 }
 
-/// Why a password was not made into credentials.
+/// Why credentials could not be created for a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MakeError {
-    /// No password should be that.
+    /// The password is not acceptable.
     #[error(transparent)]
     Unfit(#[from] UnfitPassword),
     /// Too many passwords are being checked.
     #[error("the server is busy checking passwords")]
     Busy,
-    /// The system has no randomness to give.
-    #[error("the system gives no random bytes")]
+    /// The system's random source failed.
+    #[error("the system's random source failed")]
     NoRandomness,
 }
 
@@ -146,7 +146,7 @@ pub struct Authenticator {
     memory: Arc<Mutex<Memory>>,
 }
 
-/// What earlier attempts left behind. Locked for look-ups only, never across an await.
+/// State from earlier attempts. Locked for look-ups only, never across an await.
 struct Memory {
     successes: SuccessCache,
     throttle: Throttle,
@@ -155,10 +155,10 @@ struct Memory {
 }
 
 impl Authenticator {
-    /// An authenticator over `directory`, with an empty memory.
+    /// Creates an authenticator over `directory`, with empty caches.
     ///
     /// # Errors
-    /// When the system has no randomness to give.
+    /// When the system's random source fails.
     pub fn new(directory: Directory) -> Result<Self, MakeError> {
         let memory = Memory {
             successes: SuccessCache::new().ok_or(MakeError::NoRandomness)?,
@@ -180,7 +180,7 @@ impl Authenticator {
         })
     }
 
-    /// Takes the tokens of this issuer from now on, or of none.
+    /// Sets the issuer whose tokens are accepted. `None` disables tokens.
     pub fn trust(&mut self, issuer: Option<OauthConfig>) {
         self.issuer = issuer.map(Issuer::new);
     }
@@ -198,46 +198,46 @@ impl Authenticator {
         lock(&self.memory)
     }
 
-    /// Makes the credentials of a new password: of every scheme, under fresh salts.
+    /// Creates the credentials of a new password, for every scheme and with fresh salts.
     ///
     /// # Errors
-    /// When it cannot be a password, or cannot be hashed now.
+    /// When the password is not acceptable, or cannot be hashed now.
     pub async fn make_credentials(&self, password: &Secret) -> Result<Vec<Credential>, MakeError> {
         let password = password::prepare(password);
         password::check(&password)?;
-        // Whoever sets a password has logged in, or is an administrator.
+        // Only logged-in users and administrators set passwords.
         let made = self.pool.run(Standing::Known, move || credential::make(&password));
         made.await
             .map_err(|Busy| MakeError::Busy)?
             .ok_or(MakeError::NoRandomness)
     }
 
-    /// Draws an app password for an account, and makes its credentials.
+    /// Generates an app password and its credentials for an account.
     pub async fn make_app_password(&self, account: &Account) -> Result<(Secret, Vec<Credential>), MakeError> {
         let beside = account.credentials.clone();
         let made = self.pool.run(Standing::Known, move || app_password::make(&beside));
         made.await.map_err(|Busy| MakeError::Busy)
     }
 
-    /// Lets in whoever knows the password or an app password of the account called `name`: a full address, or a bare name in the
-    /// default domain. `peer` is where the connection comes from. Cancel safe.
+    /// Logs in with the password or an app password of the account `name`: a full address, or a bare name in the default domain.
+    /// `peer` is the client's address. Cancel safe.
     ///
     /// # Errors
-    /// When the name or the password is wrong, the account is not in use, or nobody can say for now.
+    /// When the name or the password is wrong, the account is not active, or the check is temporarily impossible.
     pub async fn log_in(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
         Ok(counted(self.attempt(name, &Proof::any(password), peer).await)?.0)
     }
 
-    /// The same where no app password will do.
+    /// Like [`Self::log_in`], but rejects app passwords.
     pub async fn log_in_owner(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
         Ok(counted(self.attempt(name, &Proof::own(password), peer).await)?.0)
     }
 
-    /// The salt that a client of SCRAM is told. Every name has one.
+    /// The salt to send to a SCRAM client. Unknown names get one too.
     pub async fn salt(&self, name: &str) -> Result<Salt, Unavailable> {
         let name = name.trim();
         let record = self.directory.login_record(name, Read::Local).await?;
-        // An account has the same salt under its bare name and its address, in any case of letters. An invented one must, too.
+        // An account has the same salt under its bare name and its address, regardless of case. A fake salt must behave the same.
         let domain = self.directory.policy(Read::Local).await?.default_domain;
         let address = Address::new(name).ok().or_else(|| Address::of(name, domain?).ok());
         let spelled = address.map_or_else(|| name.to_owned(), |address| address.to_string());
@@ -258,7 +258,8 @@ impl Authenticator {
         Ok((user, proved.signature))
     }
 
-    /// Lets in whom a bearer token names. `claimed` is the name that the client has sent with it; it may be empty. Cancel safe.
+    /// Logs in the account that a bearer token names. `claimed` is the name that the client sent with it, and may be empty.
+    /// Cancel safe.
     pub async fn log_in_by_token(&self, claimed: &str, token: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
         let attempt = async {
             let name = self.issuer().ok_or(LoginError::NoIssuerKeys)?.name_in(token).await?;
@@ -285,7 +286,7 @@ impl Authenticator {
         Ok(record)
     }
 
-    /// The account of `user`, if the same proof would let them in now. With [`Read::Local`] only a no is read fresh.
+    /// Returns the account of `user` if the same proof is still valid. With [`Read::Local`], only a denial causes a fresh read.
     pub async fn confirm(&self, user: &LoggedIn, read: Read) -> Result<Account, LoginError> {
         match self.account_of(user, read).await {
             Err(_) if read == Read::Local => self.account_of(user, Read::Fresh).await,
@@ -301,13 +302,13 @@ impl Authenticator {
     }
 
     async fn attempt(&self, name: &str, proof: &Proof, peer: IpAddr) -> Result<(LoggedIn, Proved), LoginError> {
-        // The keyboards of phones put a blank behind a name that they complete.
+        // Phone keyboards append a space when they autocomplete a name.
         let name = name.trim();
         let local = self.directory.login_record(name, Read::Local).await?;
         let attempt = self.describe(name, proof, peer, local.as_ref());
         let is_repetition = self.memory().throttle.is_repetition(&attempt, now());
         let turns = tokio::time::timeout(ATTEMPT_WAIT, self.wait(&attempt, is_repetition));
-        // Held to the end: the next one in line sees what came of this one.
+        // Held to the end, so that the next attempt in the queue sees the outcome of this one.
         let _turns = turns.await.map_err(|_| LoginError::Busy)?;
         if self.memory().throttle.is_stopped(&attempt, now()) {
             return Err(LoginError::Stopped);
@@ -356,7 +357,7 @@ impl Authenticator {
         }
     }
 
-    /// Waits until the password may be checked. A delay holds up only the same network at the same account.
+    /// Waits until the password may be checked. A delay affects only attempts from the same network on the same account.
     async fn wait(
         &self,
         attempt: &Attempt,
@@ -377,12 +378,12 @@ impl Authenticator {
         }
     }
 
-    /// Begins with the clients that [`Self::known_clients`] gave an earlier process.
+    /// Restores the clients that [`Self::known_clients`] returned in an earlier process.
     pub(super) fn recall(&self, known_clients: &str) {
         self.memory().known = KnownClients::from_text(known_clients);
     }
 
-    /// From where accounts have logged in, if that has changed since the last call. Takes long with many accounts.
+    /// Serializes the addresses that accounts have logged in from, if they changed since the last call. Slow with many accounts.
     pub(super) fn known_clients(&self) -> Option<String> {
         let changed = {
             let known = &mut self.memory().known;
@@ -391,7 +392,7 @@ impl Authenticator {
         changed.map(|known| known.to_text(today()))
     }
 
-    /// The accounts at which somebody has begun to guess since the last call, each with an address of a guesser.
+    /// The accounts on which password guessing began since the last call, each with one client address.
     pub(super) fn take_guessed(&self) -> BTreeMap<Address, IpAddr> {
         std::mem::take(&mut self.memory().guessed)
     }
@@ -407,13 +408,13 @@ impl Authenticator {
         if let Some((record, proved)) = local.filter(|record| record.state == AccountState::Active).zip(proved) {
             return Ok((record.clone(), proved));
         }
-        // The local replica says no. It may lag behind; only what ReadIndex covers is permanent.
+        // The local replica denies the log-in, but it may be stale. Only a denial that ReadIndex confirms is permanent.
         let fresh = self.directory.login_record(name, Read::Fresh).await?;
         if let Proof::Scram(proof) = proof
             && let Some(salt) = fresh.as_ref().and_then(|record| Salt::of(&record.credentials))
             && salt != proof.salt
         {
-            let reason = "a client of SCRAM was told the salt of an earlier password".to_owned();
+            let reason = "the SCRAM client was sent the salt of an earlier password".to_owned();
             return Err(Unavailable { reason }.into());
         }
         let proved = match has_same_secrets(local, fresh.as_ref()) {
@@ -441,8 +442,8 @@ impl Authenticator {
         }
     }
 
-    /// Whether `password` is the record's own one. Costs a hash also without a record, but one only for those that ask the same at
-    /// the same time, as the connections of a phone do after a restart.
+    /// Whether `password` is the account's own password. Costs a hash even without a record. Identical concurrent attempts, such
+    /// as a phone's connections after a restart, cost only one.
     async fn is_own_password(
         &self,
         record: Option<&LoginRecord>,
@@ -476,11 +477,11 @@ impl Authenticator {
 }
 
 fn lock(memory: &Mutex<Memory>) -> MutexGuard<'_, Memory> {
-    // Look-ups and counters: whoever panicked in between left nothing half-done that matters.
+    // Only look-ups and counters: a panic cannot leave them inconsistent in a way that matters.
     memory.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The clock that sleeps go by, which tests can stop.
+/// The current time on tokio's clock, which tests can pause.
 fn now() -> Instant {
     tokio::time::Instant::now().into_std()
 }
@@ -493,12 +494,12 @@ fn day_of(time_ms: u64) -> Day {
     time_ms / 86_400_000
 }
 
-/// What a password was checked against.
+/// The account and credential version that a password was checked against.
 fn version(record: Option<&LoginRecord>) -> Option<(AccountId, u64)> {
     record.map(|record| (record.account, record.credential_version))
 }
 
-/// Whether every proof fares the same against both records.
+/// Whether every proof gives the same result against both records.
 fn has_same_secrets(one: Option<&LoginRecord>, other: Option<&LoginRecord>) -> bool {
     let apps = |record: &LoginRecord| Vec::from_iter(record.app_passwords.iter().map(|app| app.id));
     let are_same =

@@ -1,14 +1,14 @@
-//! A password as a list of credentials, and a list of credentials against a password.
+//! Creates credentials from a password, and checks a password against credentials.
 //!
-//! Invariant: checking always costs one hash at least, also where nothing can match.
+//! Invariant: a check always costs at least one hash, even if nothing can match.
 
 use directory::Credential;
 use mail_model::Secret;
 
 use super::{argon2id, scram};
 
-/// Everything that is kept of a prepared password; `None` when the system has no randomness to give. Takes a core for
-/// some 50 ms.
+/// Creates all stored credentials of a prepared password. Returns `None` if the system's random source fails. Takes about 50 ms
+/// of CPU.
 pub(super) fn make(password: &Secret) -> Option<Vec<Credential>> {
     let hash = Credential {
         scheme: argon2id::SCHEME.to_owned(),
@@ -25,8 +25,8 @@ pub(super) fn with_keys(mut credentials: Vec<Credential>, password: &Secret) -> 
     credentials
 }
 
-/// Whether one of `credentials` is of the prepared `password`. Schemes that are not known do not count; without one that
-/// does, a decoy is hashed. Takes a core for some 20 ms.
+/// Whether one of `credentials` matches the prepared `password`. Ignores unknown schemes, and hashes a decoy if no usable
+/// credential remains. Takes about 20 ms of CPU.
 pub(super) fn check(credentials: &[Credential], password: &Secret) -> bool {
     let password = password.expose().as_bytes();
     let hashes: Vec<_> = credentials
@@ -41,7 +41,7 @@ pub(super) fn check(credentials: &[Credential], password: &Secret) -> bool {
     if !keys.is_empty() {
         return keys.iter().any(|keys| keys.are_of(password));
     }
-    // The answer is no in any case; what counts is the time.
+    // The result is always false. The hash only equalizes the timing.
     std::hint::black_box(argon2id::Hash::decoy().map(|decoy| decoy.is_of(password)));
     false
 }

@@ -9,7 +9,7 @@ use crate::LoginError;
 /// Installed fail2ban filters match this log target, so it must not change.
 const TARGET: &str = "node::session::login";
 
-/// Logs that `user` was not let in, if that is due.
+/// Logs the failed log-in of `user`, subject to the log's rate limit.
 pub fn report_denial(refusals: &Refusals, protocol: &'static str, peer: IpAddr, user: &str, error: &LoginError) {
     let reason = match error {
         LoginError::Denied | LoginError::Stopped => None,
@@ -27,7 +27,7 @@ pub fn report_denial(refusals: &Refusals, protocol: &'static str, peer: IpAddr, 
         LoginError::NotReady | LoginError::Busy | LoginError::TooManyConnections | LoginError::NoIssuerKeys => return,
     };
     if let Some(untold) = refusals.count(Refused::LogIn, peer) {
-        // docs/admin/monitoring.md has a filter for this line. What the client chose comes last, and quoted.
+        // docs/admin/monitoring.md has a filter for this line. Client-supplied text comes last, and is quoted.
         tracing::info!(target: TARGET, client = %peer, protocol, untold, user, reason = reason.as_deref(), "log-in denied");
     }
 }

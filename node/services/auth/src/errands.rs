@@ -1,8 +1,8 @@
-//! What a log-in leaves to be stored: keys for SCRAM that the account lacked, and the day on which an app password was used.
+//! Background writes after a log-in: SCRAM keys that the account lacked, and the day on which an app password was used.
 //!
 //! Invariants
-//! - No log-in waits for an errand. One that fails or finds no room is made up for at a later log-in.
-//! - An account has one errand at a time, and at most [`ERRANDS_AT_ONCE_MAX`] accounts have one.
+//! - No log-in waits for a write. A write that fails or exceeds the limit is retried at a later log-in.
+//! - An account has one write at a time, and at most [`ERRANDS_AT_ONCE_MAX`] accounts have one.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,15 +16,15 @@ use super::limits::ERRANDS_AT_ONCE_MAX;
 use super::pool::HashPool;
 use super::throttle::Standing;
 
-/// See the module.
+/// Runs the background writes that follow log-ins.
 pub(super) struct Errands {
     directory: Directory,
     pool: Arc<HashPool>,
-    /// The accounts that have one.
+    /// The accounts with a write in progress.
     pub(super) running: watch::Sender<BTreeSet<AccountId>>,
 }
 
-/// An errand's place, until it is dropped.
+/// Marks an account as having a write in progress, until dropped.
 struct Place(watch::Sender<BTreeSet<AccountId>>, AccountId);
 
 impl Drop for Place {
@@ -43,7 +43,7 @@ impl Errands {
         }
     }
 
-    /// Gives the account keys for its own `password`, which is prepared and right.
+    /// Stores SCRAM keys for the account's own `password`, which must be prepared and verified.
     pub(super) fn make_keys(&self, record: &LoginRecord, password: Arc<Secret>) {
         let (directory, pool) = (self.directory.clone(), self.pool.clone());
         let (account, version, old) = (record.account, record.credential_version, record.credentials.clone());
@@ -77,7 +77,7 @@ impl Errands {
         let place = Place(self.running.clone(), account);
         tokio::spawn(async move {
             if let Err(error) = errand.await {
-                tracing::debug!(%account, %error, "what a log-in left to be stored waits for the next one");
+                tracing::debug!(%account, %error, "failed to update an account after a log-in, will retry at the next one");
             }
             drop(place);
         });

@@ -1,9 +1,9 @@
 //! Bearer tokens of the issuer in `[oauth]`: signed JWTs (RFC 7519, RFC 8725).
 //!
 //! Invariants
-//! - Only public keys from the configured source count. Nothing in a token makes the node ask another address.
-//! - Keys that the node has stay in use while their source fails. A token for another key then gets a temporary no.
-//! - A token for an unknown key is invalid only if the keys were fetched after it came.
+//! - Only public keys from the configured source are trusted. Nothing in a token makes the node contact another address.
+//! - Cached keys stay in use while their source fails. A token for another key then gets a temporary failure.
+//! - A token for an unknown key is invalid only if the keys were fetched after it arrived.
 //! - Two fetches begin at least [`ISSUER_KEYS_AGAIN_AFTER`] apart.
 
 mod keys;
@@ -28,11 +28,11 @@ use super::limits::{
 };
 use crate::Authenticator;
 
-/// See the module.
+/// Validates tokens, and caches the issuer's public keys.
 pub struct Issuer {
     config: OauthConfig,
     known: watch::Sender<Known>,
-    /// Who has it fetches.
+    /// Allows one fetch at a time.
     turn: Semaphore,
 }
 
@@ -41,9 +41,9 @@ struct Known {
     keys: Arc<Vec<Key>>,
     /// When the last fetch began.
     asked: Option<Instant>,
-    /// Whether that fetch has brought `keys`.
+    /// Whether `keys` came from that fetch.
     is_current: bool,
-    /// Whether the log says that fetches fail.
+    /// Whether the current run of failures has been logged.
     is_failure_told: bool,
 }
 
@@ -52,7 +52,8 @@ fn invalid(reason: impl std::fmt::Display) -> LoginError {
     LoginError::BadToken(reason.to_string())
 }
 
-/// What the token says of its claim `email`, if anything. `xms_edov` is Entra's flag. Some issuers write flags as strings.
+/// Whether the token marks its `email` claim as verified, if it says. `xms_edov` is Entra's flag. Some issuers write flags as
+/// strings.
 fn is_email_verified(claims: &Value) -> Option<bool> {
     let flags = ["email_verified", "xms_edov"]
         .into_iter()
@@ -67,7 +68,7 @@ fn is_email_verified(claims: &Value) -> Option<bool> {
     flags.reduce(|one, other| one && other)
 }
 
-/// Scopes stand in `scope` (RFC 9068 section 2.2.3) or in `scp`, separated by blanks or as a list.
+/// Scopes are in `scope` (RFC 9068 section 2.2.3) or in `scp`, separated by spaces or as a list.
 fn has_scope(claims: &Value, wanted: &str) -> bool {
     ["scope", "scp"].into_iter().any(|claim| match &claims[claim] {
         Value::String(text) => text.split(' ').any(|scope| scope == wanted),
@@ -85,7 +86,7 @@ impl Issuer {
         }
     }
 
-    /// What a client is told about a token that is not valid (RFC 7628 section 3.2.2).
+    /// The error challenge for an invalid token (RFC 7628 section 3.2.2).
     pub fn error_challenge(&self) -> Vec<u8> {
         let mut error = json!({ "status": "invalid_token" });
         if self.config.keys == KeySource::Discovery {
@@ -94,7 +95,7 @@ impl Issuer {
         error.to_string().into_bytes()
     }
 
-    /// The name that a valid token logs in by. Cancel safe.
+    /// Validates a token and returns its log-in name. Cancel safe.
     pub(super) async fn name_in(&self, token: &Secret) -> Result<String, LoginError> {
         let token = token.expose();
         let header = jsonwebtoken::decode_header(token).map_err(|_| invalid("it is no signed JWT"))?;
@@ -150,7 +151,7 @@ impl Issuer {
         name.map(str::to_owned).ok_or_else(missing)
     }
 
-    /// Fetches the keys, unless a fetch began a moment ago; it then waits for that one. Cancel safe.
+    /// Fetches the keys. If a fetch began recently, waits for that one instead. Cancel safe.
     async fn refresh(&self) {
         let _turn = self.turn.acquire().await;
         let asked = self.known.borrow().asked;
@@ -164,21 +165,21 @@ impl Issuer {
         self.known.send_modify(|known| match fetched {
             Ok(keys) => {
                 if std::mem::take(&mut known.is_failure_told) {
-                    tracing::info!("the keys of the issuer of tokens can be fetched again");
+                    tracing::info!("fetching the token issuer's keys works again");
                 }
                 (known.keys, known.is_current) = (Arc::new(keys), true);
             }
             Err(error) => {
                 if !std::mem::replace(&mut known.is_failure_told, true) {
                     let (error, kept) = (format!("{error:#}"), known.keys.len());
-                    tracing::warn!(error, kept, "the keys of the issuer of tokens cannot be fetched");
+                    tracing::warn!(error, kept, "failed to fetch the token issuer's keys");
                 }
             }
         });
     }
 }
 
-/// Fetches the keys before a token needs them, and so forgets those that the issuer has withdrawn.
+/// Refreshes the keys periodically, which also drops those that the issuer has withdrawn.
 pub struct IssuerWatch(pub Arc<Authenticator>);
 
 impl Worker for IssuerWatch {

@@ -1,6 +1,6 @@
-//! From where each account has logged in lately. The node keeps this over a restart, as lines of account, address and day.
+//! The addresses that each account has recently logged in from. The node persists them as lines of account, address and day.
 //!
-//! Invariant: an account has at most [`KNOWN_PER_ACCOUNT_MAX`] entries, and never pushes out those of another one.
+//! Invariant: an account has at most [`KNOWN_PER_ACCOUNT_MAX`] entries, and never evicts those of another account.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -13,12 +13,12 @@ use super::limits::{KNOWN_DAYS, KNOWN_PER_ACCOUNT_MAX};
 /// Days since 1970.
 pub(super) type Day = u64;
 
-/// See the module.
+/// The recent client addresses of each account.
 #[derive(Clone, Default)]
 pub(super) struct KnownClients {
     /// The latest one last.
     accounts: HashMap<AccountId, Vec<(IpAddr, Day)>>,
-    /// Whether there is something new to keep.
+    /// Whether there are unsaved changes.
     pub(super) is_changed: bool,
 }
 

@@ -1,14 +1,14 @@
-//! Who somebody is: making and checking passwords, checking tokens, and log-in over the directory (DESIGN D16, D22).
+//! Authentication: password hashing and checking, token validation, and log-in against the directory (DESIGN D16, D22).
 //!
-//! [`Authenticator`] checks every log-in, and makes the credentials of new passwords. [`Access`] ends the sessions of whoever is
-//! locked out.
+//! [`Authenticator`] checks every log-in, and creates the credentials of new passwords. [`Access`] ends the sessions of
+//! locked-out users.
 //!
 //! Invariants
-//! - A password exists in clear only between the wire and the check; it is neither stored nor printed.
-//! - A right password lets in by what the local replica knows. "Wrong" is said only once ReadIndex has shown that nothing
-//!   newer is known; otherwise the answer is temporary.
-//! - An unknown name costs what a wrong password costs.
-//! - Failures slow down whoever makes them, also when they come all at once, and stop a guesser in the end (`throttle.rs`).
+//! - A password exists in cleartext only between the wire and the check; it is neither stored nor printed.
+//! - The local replica is enough to accept a password. A denial is permanent only after ReadIndex has shown that nothing newer
+//!   exists; otherwise the failure is temporary.
+//! - An unknown name costs as much as a wrong password.
+//! - Failures delay the client that causes them, even if they are concurrent, and finally block it (`throttle.rs`).
 //!
 //! Must not know: protocols, and how they word a refusal.
 

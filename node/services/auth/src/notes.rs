@@ -1,6 +1,6 @@
-//! What outlasts log-ins: the file of known clients, and the event that somebody guesses.
+//! Persists the known clients, and reports password guessing to the journal.
 //!
-//! Invariant: the file is a hint. Without it, owners count as strangers until they have logged in again.
+//! Invariant: the file is only a hint. Without it, owners count as unknown clients until they log in again.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
@@ -21,7 +21,7 @@ use super::limits::{GUESSES_MAX, GUESSING_TOLD_EVERY, LOGINS_NOTED_EVERY};
 /// In the state directory.
 const FILE: &str = "known-clients";
 
-/// See the module.
+/// The worker that saves known clients and reports password guessing.
 pub struct LoginNotes {
     auth: Arc<Authenticator>,
     journal: Journal,
@@ -30,7 +30,7 @@ pub struct LoginNotes {
 }
 
 impl LoginNotes {
-    /// Gives the authenticator what an earlier process knew. Call it before the first log-in. Blocks.
+    /// Loads the saved clients into the authenticator. Call it before the first log-in. Blocks.
     pub fn open(auth: Arc<Authenticator>, journal: Journal, node: NodeId, state_dir: &Path) -> Self {
         let file = state_dir.join(FILE);
         load(&auth, &file);
@@ -47,7 +47,7 @@ impl LoginNotes {
             sleep(LOGINS_NOTED_EVERY).await;
             let (auth, file) = (self.auth.clone(), self.file.clone());
             if let Ok(Err(error)) = spawn_blocking(move || save(&auth, &file)).await {
-                tracing::warn!(file = %self.file.display(), %error, "known clients cannot be kept over a restart");
+                tracing::warn!(file = %self.file.display(), %error, "failed to save the known clients");
             }
         }
     }

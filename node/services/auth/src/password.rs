@@ -1,6 +1,6 @@
-//! A password as it is hashed: the same bytes whichever way a client composed its characters.
+//! Normalizes passwords, so that they hash the same however a client composed the characters.
 //!
-//! Invariant: whoever sets a password and whoever checks it go through [`prepare`].
+//! Invariant: both setting and checking a password use [`prepare`].
 
 use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
 use unicode_normalization::UnicodeNormalization;
@@ -19,8 +19,8 @@ pub enum UnfitPassword {
     Control,
 }
 
-/// The profile OpaqueString of RFC 8265 section 4.2 as far as it changes a text: spaces of all kinds are U+0020, and
-/// composed form (NFC), so that a Mac and a telephone send the same "ü".
+/// Applies the mappings of the OpaqueString profile (RFC 8265 section 4.2): all spaces become U+0020, and the text is normalized
+/// to NFC, so that a Mac and a phone send the same "ü".
 pub(super) fn prepare(password: &Secret) -> Secret {
     let plain = password.expose();
     if plain.is_ascii() {
@@ -30,7 +30,7 @@ pub(super) fn prepare(password: &Secret) -> Secret {
     Secret::new(plain.chars().map(space).nfc().collect())
 }
 
-/// Whether a new password may be `password`, as prepared.
+/// Checks that the prepared `password` is acceptable as a new password.
 pub(super) fn check(password: &Secret) -> Result<(), UnfitPassword> {
     match password.expose() {
         "" => Err(UnfitPassword::Empty),

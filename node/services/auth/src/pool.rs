@@ -1,9 +1,9 @@
-//! Hashing on a bounded pool: a flood of log-ins takes neither all cores nor all memory (DESIGN D22), and a flood of guesses
-//! keeps out nobody who is known.
+//! A bounded pool for hashing. A flood of log-ins takes neither all cores nor all memory (DESIGN D22), and a flood of guesses
+//! does not starve known clients.
 //!
 //! Invariants
 //! - At most `at_once` hashes run, and at most [`HASHES_QUEUED_MAX`] of each standing run or wait.
-//! - Whenever people of several standings wait, each of these has its turn before any has a second one.
+//! - The queues of the standings are served round-robin.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use tokio::sync::Semaphore;
 use super::limits::{HASH_WAIT, HASHES_QUEUED_MAX};
 use super::throttle::Standing;
 
-/// Too much is to be hashed: come again.
+/// The pool is overloaded; retry later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("too many passwords are being checked")]
 pub(super) struct Busy;
@@ -24,10 +24,10 @@ pub(super) struct HashPool {
     conspicuous: Queue,
 }
 
-/// Those of one standing.
+/// The queue of one standing.
 struct Queue {
     places: Arc<Semaphore>,
-    /// Who has it is the one of them that waits for `running`, where it is first come, first served.
+    /// Only the holder waits for `running`, which is first come, first served.
     head: Semaphore,
 }
 
@@ -50,7 +50,7 @@ impl HashPool {
         }
     }
 
-    /// Half of the cores: the other half serves those who are in already.
+    /// Uses half of the cores, and leaves the rest to logged-in sessions.
     pub(super) fn for_this_machine() -> Self {
         Self::new(std::thread::available_parallelism().map_or(1, |cores| cores.get() / 2))
     }
@@ -63,8 +63,7 @@ impl HashPool {
         }
     }
 
-    /// Runs `hash` when its turn comes. Cancel safe: a dropped call gives up its place, or lets what runs come to its end
-    /// under its permit.
+    /// Queues `hash` and runs it. Cancel safe: a dropped call leaves the queue, and a running hash finishes under its permit.
     pub(super) async fn run<T: Send + 'static>(
         &self,
         standing: Standing,

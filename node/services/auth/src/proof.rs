@@ -11,14 +11,14 @@ use super::{app_password, password};
 
 /// What a client has sent.
 pub(super) enum Proof {
-    /// A prepared password, where an app password will do.
+    /// A prepared password, which may be an app password.
     AnyPassword(Arc<Secret>),
-    /// The same where only the account's own one will.
+    /// A prepared password, which must be the account's own.
     OwnPassword(Arc<Secret>),
     Scram(ScramProof),
 }
 
-/// What a right proof has shown.
+/// The result of a valid proof.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Proved {
     /// The id of the app password; `None` for the account's own password.
@@ -67,7 +67,8 @@ impl Proof {
     }
 }
 
-/// The throttle knows a wrong proof again by this. An app password that is wrong on the page is another proof in a mail program.
+/// The throttle recognizes a repeated wrong proof by this hash. An app password that fails on the web page is a different proof
+/// in a mail client.
 impl Hash for Proof {
     fn hash<H: Hasher>(&self, state: &mut H) {
         std::mem::discriminant(self).hash(state);

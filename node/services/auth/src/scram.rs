@@ -1,10 +1,10 @@
-//! SCRAM-SHA-256 keys (RFC 5802, RFC 7677): made with every password. They check a client's proof, and a password that has no
+//! SCRAM-SHA-256 keys (RFC 5802, RFC 7677), created with every password. They verify a client's proof, and a password that has no
 //! other hash.
 //!
 //! The value is `iterations:salt$StoredKey:ServerKey`, the last three in base64 (RFC 5803 without its scheme).
 //!
-//! Invariant: the password and all app passwords of an account have one salt, because a client gets it before it shows which one it
-//! has.
+//! Invariant: the password and all app passwords of an account share one salt, because the client gets the salt before it reveals
+//! which password it has.
 
 use std::num::NonZeroU32;
 
@@ -26,7 +26,7 @@ const KEY_BYTES: usize = digest::SHA256_OUTPUT_LEN;
 /// The server's proof that it knows the keys (RFC 5802 section 3).
 pub(super) type ServerSignature = [u8; KEY_BYTES];
 
-/// What a client needs to make the keys of its password.
+/// The parameters from which a client derives the keys of its password.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Salt {
     pub bytes: Vec<u8>,
@@ -36,14 +36,14 @@ pub struct Salt {
 /// A client's proof that it knows a password (RFC 5802 section 3).
 #[derive(Clone, Hash)]
 pub struct ScramProof {
-    /// What the client was told.
+    /// The salt that was sent to the client.
     pub salt: Salt,
     pub auth_message: String,
     pub client_proof: [u8; KEY_BYTES],
 }
 
 impl Salt {
-    /// A salt that only those can compute who know `secret`.
+    /// Derives a salt from `secret`. It cannot be computed without it.
     pub(super) fn derived(secret: &[u8]) -> Self {
         Self {
             bytes: blake3::derive_key("holdfast 2026-12 salt for SCRAM", secret)[..SALT_BYTES].to_vec(),
@@ -51,7 +51,7 @@ impl Salt {
         }
     }
 
-    /// That of the keys among `credentials`, if clients can use them.
+    /// The salt of the keys in `credentials`, if clients can use them.
     pub(super) fn of(credentials: &[Credential]) -> Option<Self> {
         let mut salts = Keys::among(credentials).map(|keys| keys.salt);
         salts.find(|salt| salt.iterations.get() <= SCRAM_ITERATIONS_ASKED_MAX)
@@ -88,7 +88,7 @@ pub(super) fn make(password: &str, salt: &Salt) -> Vec<Credential> {
 }
 
 impl ScramProof {
-    /// The answer to the client, if it knows the password of `credentials`. Compares in constant time.
+    /// Returns the server's signature if the proof matches `credentials`. Compares in constant time.
     pub(super) fn check(&self, credentials: &[Credential]) -> Option<ServerSignature> {
         let sign = |key: &[u8]| hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), self.auth_message.as_bytes());
         Keys::among(credentials).find_map(|keys| {
@@ -132,13 +132,13 @@ impl Keys {
         }
     }
 
-    /// Those among `credentials` that count.
+    /// The valid keys in `credentials`.
     pub(super) fn among(credentials: &[Credential]) -> impl Iterator<Item = Self> {
         let ours = credentials.iter().filter(|credential| credential.scheme == SCHEME);
         ours.filter_map(|credential| Self::read(&credential.value))
     }
 
-    /// Reads stored keys; `None` for those that do not count.
+    /// Parses stored keys. Returns `None` if they are invalid or out of bounds.
     fn read(value: &str) -> Option<Self> {
         let (head, keys) = value.split_once('$')?;
         let (iterations, salt) = head.split_once(':')?;
@@ -158,7 +158,7 @@ impl Keys {
         })
     }
 
-    /// As the directory keeps them.
+    /// Serializes the keys for the directory.
     fn to_value(&self) -> String {
         let (salt, stored) = (STANDARD.encode(&self.salt.bytes), STANDARD.encode(self.stored_key));
         let server = STANDARD.encode(self.server_key);

@@ -15,10 +15,10 @@ use super::limits::{SCRAM_FIRST_LOOK_EVERY, SCRAM_LOOK_EVERY};
 use super::scram::{Salt, lacks_keys};
 use crate::Authenticator;
 
-/// See the module.
+/// Tracks whether this node may offer SCRAM.
 #[derive(Default)]
 pub(super) struct ScramOffer {
-    /// What every node knows and no client does. It is set once the cluster is at the level.
+    /// A secret shared by all nodes and unknown to clients. Set once the cluster is at the level.
     secret: OnceLock<String>,
     is_open: AtomicBool,
 }
@@ -33,14 +33,13 @@ impl ScramOffer {
         self.secret.get().is_some()
     }
 
-    /// A salt for a name without keys: the same at every node and at every time, as a real one is.
+    /// A fake salt for a name without keys. Like a real one, it is stable and the same on every node.
     pub(super) fn invented_salt(&self, name: &str) -> Salt {
         let secret = self.secret.get().map_or("", String::as_str);
         Salt::derived(format!("{secret}\0{name}").as_bytes())
     }
 
-    /// Brings the flag up to date. `lacking` has the accounts without keys from one call to the next. Returns whether the cluster
-    /// is founded.
+    /// Updates the flag. `lacking` carries the accounts without keys between calls. Returns whether the cluster is bootstrapped.
     pub(super) async fn look(
         &self,
         directory: &Directory,
@@ -65,7 +64,8 @@ impl ScramOffer {
     }
 }
 
-/// Whether one of `lacking` is active and still lacks keys. Forgets those on the way that have keys by now, or are gone.
+/// Whether an account in `lacking` is active and still lacks keys. Removes visited accounts that now have keys or no longer
+/// exist.
 async fn has_active(directory: &Directory, lacking: &mut Vec<AccountId>) -> Result<bool, Unavailable> {
     for at in (0..lacking.len()).rev() {
         let account = directory.account(lacking[at], Read::Local).await?;
@@ -92,7 +92,7 @@ async fn all_without_scram(directory: &Directory) -> Result<Vec<AccountId>, Unav
     }
 }
 
-/// The accounts without keys in the page of accounts that follows `after`, and what the next page follows.
+/// Returns the accounts without keys in the page after `after`, and the cursor for the next page.
 pub async fn without_scram(
     directory: &Directory,
     after: Option<AccountId>,
@@ -124,7 +124,7 @@ impl Worker for ScramWatch {
         loop {
             sleep(SCRAM_LOOK_EVERY).await;
             if let Err(error) = offer.look(directory, &mut lacking).await {
-                tracing::debug!(%error, "the offer of SCRAM stays as it is");
+                tracing::debug!(%error, "failed to check whether SCRAM can be offered, will retry");
             }
         }
     }

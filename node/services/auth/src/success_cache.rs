@@ -1,11 +1,11 @@
-//! Passwords that were right a moment ago, so that the tenth connection of a mail program costs no Argon2.
+//! Caches recently verified passwords, so that a mail client's further connections cost no Argon2 hash.
 //!
-//! Why it is safe: an entry is a MAC of account, credential version and password under a key that is drawn at start and
-//! lives in this process's memory only, so whoever reads an entry without the key learns nothing, and whoever reads the key
-//! could read passwords as they arrive. An entry answers for one version of the credentials: a new password makes it
-//! useless at once. It says nothing about the account's state, which is looked at each time.
+//! An entry is a MAC of account, credential version and password. The key is generated at start-up and exists only in this
+//! process's memory. An entry reveals nothing without the key, and an attacker who can read the key can also read passwords as
+//! they arrive. A new password invalidates the entry at once, because the version changes. The account's state is not cached; it
+//! is checked each time.
 //!
-//! Invariants: at most [`SUCCESSES_MAX`] entries, none older than [`SUCCESS_AGE`] counts; `order` holds them by age.
+//! Invariants: there are at most [`SUCCESSES_MAX`] entries; they expire after [`SUCCESS_AGE`]; `order` holds them by age.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Instant;
@@ -15,7 +15,7 @@ use mail_model::{AccountId, Secret};
 
 use super::limits::{SUCCESS_AGE, SUCCESSES_MAX};
 
-/// What stands for one right password.
+/// The MAC of one verified password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Entry([u8; 32]);
 
@@ -26,7 +26,7 @@ pub(super) struct SuccessCache {
 }
 
 impl SuccessCache {
-    /// An empty cache under a fresh key; `None` when the system has no randomness to give.
+    /// Creates an empty cache with a fresh key. Returns `None` if the system's random source fails.
     pub(super) fn new() -> Option<Self> {
         let mut key = [0; 32];
         aws_lc_rs::rand::fill(&mut key).ok()?;
@@ -37,7 +37,7 @@ impl SuccessCache {
         })
     }
 
-    /// The entry of a password. The numbers have a fixed width, so that no two inputs read the same.
+    /// The entry of a password. The numbers have a fixed width, so the input is unambiguous.
     pub(super) fn entry(&self, account: AccountId, credential_version: u64, password: &Secret) -> Entry {
         let mut mac = hmac::Context::with_key(&self.key);
         mac.update(&account.0.to_be_bytes());
@@ -54,12 +54,12 @@ impl SuccessCache {
         self.entries.get(entry).is_some_and(|since| is_young(*since, now))
     }
 
-    /// It was right just now. The age counts from here, not from later uses: each password is hashed again in the end.
+    /// Records a verified password. Later hits do not extend the entry's life, so each password is eventually hashed again.
     pub(super) fn remember(&mut self, entry: Entry, now: Instant) {
         while let Some((since, oldest)) = self.order.front()
             && (!is_young(*since, now) || self.order.len() >= SUCCESSES_MAX)
         {
-            // Remembered anew meanwhile, it stays for the later place that it has in `order`.
+            // An entry that was renewed stays until its later position in `order`.
             if self.entries.get(oldest) == Some(since) {
                 self.entries.remove(oldest);
             }

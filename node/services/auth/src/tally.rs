@@ -1,6 +1,6 @@
-//! Counts for a day, in bounded memory.
+//! Daily counters in bounded memory.
 //!
-//! Invariant: it keeps at most [`TALLIES_MAX`] counts. When it is full, the lower half goes.
+//! Invariant: there are at most [`TALLIES_MAX`] counters. A full table evicts the lower half.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -40,7 +40,7 @@ fn count((count, since): &(u32, Instant), now: Instant) -> u32 {
     if now < *since + TALLY_AGE { *count } else { 0 }
 }
 
-/// Makes room in a full table, for many entries at once: a flood does not pay a search for each.
+/// Evicts the lower half of a full table at once, so that a flood does not cost a search per entry.
 pub(super) fn keep_higher_half<K: Eq + Hash, V>(table: &mut HashMap<K, V>, height: impl Fn(&V) -> u32) {
     let mut entries: Vec<_> = table.drain().collect();
     let half = entries.len() / 2;

@@ -1,4 +1,4 @@
-//! What the tests of authentication share: a directory in memory with one account.
+//! Test support for authentication: an in-memory directory with one account.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -63,12 +63,12 @@ impl Signer {
 }
 
 impl Authenticator {
-    /// Does what the worker for SCRAM does, once. `lacking` is what that keeps between its looks.
+    /// Runs one round of the SCRAM worker. `lacking` is its state between rounds.
     pub async fn look_for_scram(&self, directory: &Directory, lacking: &mut Option<Vec<AccountId>>) {
         assert_eq!(self.scram.look(directory, lacking).await, Ok(true));
     }
 
-    /// Waits until what log-ins have left to be stored is stored.
+    /// Waits until the background writes of earlier log-ins have finished.
     pub async fn errands_done(&self) {
         let mut running = self.errands.running.subscribe();
         running.wait_for(|running| running.is_empty()).await.expect("it lives");

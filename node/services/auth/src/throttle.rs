@@ -1,16 +1,16 @@
-//! Slows the guessing of passwords, and stops it. Pure: the caller passes the time.
+//! Delays password guessing, and finally blocks it. Pure: the caller passes the time.
 //!
-//! | what is counted | for how long | what it leads to |
+//! | counter | window | effect |
 //! |---|---|---|
-//! | failures of a network, and of an account | minutes | a delay; a second at most for a known client |
-//! | failures of a network at one account | a day | no more attempts from there at that account |
-//! | failures of a network, and of an account | a day | clients that are not known reach that stop sooner |
+//! | failures of a network, and of an account | minutes | a delay; at most a second for a known client |
+//! | failures of a network on one account | a day | that network is blocked for that account |
+//! | failures of a network, and of an account | a day | unknown clients are blocked sooner |
 //!
 //! Invariants
-//! - Only failures at the same account from the same network stop an attempt. So a guesser locks out no neighbour, and no owner who
-//!   is elsewhere. A new password ends the stop.
-//! - Networks count at three sizes. One that is over its own allowance adds nothing more to the wider ones.
-//! - The same wrong password counts once a day: a forgotten phone is no guesser.
+//! - Only failures on the same account from the same network block an attempt. So an attacker locks out neither other users of
+//!   that network nor an owner on another network. A new password lifts the block.
+//! - Networks are counted at three sizes. A network over its own limit adds nothing more to the wider ones.
+//! - The same wrong password counts once a day, so a phone with an old password is not treated as an attacker.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -26,17 +26,16 @@ use super::limits::{
 };
 use super::tally::{Tally, keep_higher_half};
 
-/// Whom an attempt is aimed at.
+/// The target of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Aim {
     /// By whichever of its names, with the version of its credentials.
     Account(AccountId, u64),
-    /// A name of nobody, as a hash: names come from strangers and have no bound worth the memory.
+    /// The hash of an unknown name. Unauthenticated clients choose the names, which may be too long to store.
     Unknown(u64),
 }
 
-/// How far whoever attempts to log in is to be trusted. Those of one standing wait among themselves, and no crowd of another
-/// is in their way.
+/// How far a client is trusted. Each standing has its own queue, so a flood in one does not starve the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Standing {
     /// Has logged in to this account from this network lately.
@@ -60,13 +59,13 @@ pub(super) struct Attempt {
 }
 
 impl Attempt {
-    /// Each network with its allowance, if that of the narrowest one is `narrowest`.
+    /// Each network with its limit, given the limit of the narrowest one.
     fn allowances(&self, narrowest: u32) -> impl Iterator<Item = (ClientNetwork, u32)> {
         let allowances = (0..).map(move |size| narrowest * WIDER_FACTOR.pow(size));
         self.networks.into_iter().zip(allowances)
     }
 
-    /// Calls `add` for each network, up to the first whose sum is then over its allowance.
+    /// Calls `add` for each network, up to the first whose sum then exceeds its limit.
     fn count(&self, narrowest: u32, mut add: impl FnMut(ClientNetwork) -> u32) {
         for (network, allowance) in self.allowances(narrowest) {
             if add(network) > allowance {
@@ -126,7 +125,7 @@ impl Throttle {
         self.wrong.get(&attempt.guess, now) > 0
     }
 
-    /// Whether the guesses from there at that account are used up for today.
+    /// Whether this network has used up today's guesses for this account.
     pub(super) fn is_stopped(&self, attempt: &Attempt, now: Instant) -> bool {
         let is_used_up = |(network, most)| self.pairs_today.get(&(network, attempt.aim), now) >= most;
         if attempt.is_known {
@@ -139,8 +138,8 @@ impl Throttle {
         attempt.allowances(most).any(is_used_up)
     }
 
-    /// Counts a wrong password. Returns true once a day for an account at which somebody guesses. No success takes a failure back:
-    /// else whoever has one account could clear the way to another.
+    /// Counts a wrong password. Returns true once a day for an account under attack. A success never resets failures: otherwise
+    /// the owner of one account could use it to keep guessing at another.
     pub(super) fn failed(&mut self, attempt: &Attempt, now: Instant) -> bool {
         if self.wrong.add(attempt.guess, now) > 1 {
             return false;
@@ -162,7 +161,7 @@ fn delay(level: u32, free: u32, most: Duration) -> Duration {
     DELAY_FIRST.checked_mul(factor).map_or(most, |delay| delay.min(most))
 }
 
-/// Failures that leak away, one per [`FAILURE_DECAY`].
+/// Leaky buckets of failures. Each loses one per [`FAILURE_DECAY`].
 struct Meters<K> {
     meters: HashMap<K, Meter>,
 }
@@ -170,7 +169,7 @@ struct Meters<K> {
 #[derive(Clone, Copy)]
 struct Meter {
     failures: u32,
-    /// When `failures` was right.
+    /// When `failures` was last updated.
     at: Instant,
 }
 

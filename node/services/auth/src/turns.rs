@@ -1,11 +1,10 @@
-//! Attempts to log in take turns: of each line a few are looked at at a time, and the others wait. So a hundred connections
-//! guess hardly faster than one does.
+//! Queues for log-in attempts. Each queue checks only a few at once, so a hundred connections guess hardly faster than one.
 //!
 //! Invariants
-//! - Of one line at most [`ATTEMPTS_AT_ONCE`] have their turn.
-//! - A line is remembered only while somebody stands in it.
+//! - At most [`ATTEMPTS_AT_ONCE`] attempts of one queue hold a permit.
+//! - A queue exists only while it is not empty.
 //!
-//! Must not know: how long an attempt takes, and what comes of it.
+//! Must not know: how long an attempt takes, and its outcome.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -16,13 +15,13 @@ use tokio::sync::Semaphore;
 
 use super::limits::ATTEMPTS_AT_ONCE;
 
-/// Lines by what those in them have in common.
+/// One queue per key.
 pub(super) struct Turns<K> {
     lines: Mutex<HashMap<K, Line>>,
 }
 
 struct Line {
-    /// Those who wait and those who have their turn.
+    /// Attempts that wait or hold a permit.
     people: usize,
     free: Arc<Semaphore>,
 }
@@ -36,7 +35,7 @@ impl Default for Line {
     }
 }
 
-/// A place in a line, until dropped.
+/// An entry in a queue, and its permit once granted. Released on drop.
 pub(super) struct Turn<'a, K: Copy + Eq + Hash> {
     turns: &'a Turns<K>,
     line: K,
@@ -44,7 +43,7 @@ pub(super) struct Turn<'a, K: Copy + Eq + Hash> {
 }
 
 impl<K: Copy + Eq + Hash> Turns<K> {
-    /// Nobody waits.
+    /// Creates an empty set of queues.
     pub(super) fn new() -> Self {
         Self {
             lines: Mutex::new(HashMap::new()),
@@ -52,11 +51,11 @@ impl<K: Copy + Eq + Hash> Turns<K> {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<K, Line>> {
-        // Counters: whoever panicked in between left nothing half-done.
+        // Only counters: a panic cannot leave them inconsistent.
         self.lines.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits in `line` for a turn, first come, first served. Cancel safe: who goes away leaves the line.
+    /// Waits for a permit in `line`, first come, first served. Cancel safe: a dropped call leaves the queue.
     pub(super) async fn take(&self, line: K) -> Turn<'_, K> {
         let free = {
             let mut lines = self.lock();
@@ -69,7 +68,7 @@ impl<K: Copy + Eq + Hash> Turns<K> {
             line,
             has_come: false,
         };
-        // Nobody closes it. What is forgotten here comes back when the turn ends.
+        // The semaphore is never closed. `drop` returns the forgotten permit.
         if let Ok(permit) = free.acquire().await {
             permit.forget();
             turn.has_come = true;

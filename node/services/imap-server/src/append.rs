@@ -1,12 +1,12 @@
-//! APPEND (RFC 3501, section 6.3.11) of one message or several (MULTIAPPEND, RFC 3502; APPENDUID, RFC 4315): the messages
-//! stream into the mail store while they come.
+//! APPEND (RFC 3501, section 6.3.11) of one message or several (MULTIAPPEND, RFC 3502; APPENDUID, RFC 4315). Messages stream into
+//! the mail store as they arrive.
 //!
 //! Invariants
-//! - What can be refused beforehand is refused before the message is sent: a mailbox that is not there, a full quota.
-//! - All messages of the command are in the mailbox when OK is sent, or none of them is there at all.
-//! - A message has a deadline and a least rate. The messages after the first one share one deadline.
-//! - A failure while a message comes is told at its end, since the client cannot be stopped; the bytes are dropped until
-//!   then.
+//! - A missing mailbox or a full quota is rejected before the client sends the message.
+//! - The command is atomic: all messages are in the mailbox when OK is sent, or none is.
+//! - A message has a deadline and a minimum rate. The messages after the first share one deadline.
+//! - A failure during a message is reported at its end, because the client cannot be interrupted. The remaining bytes are
+//!   discarded.
 
 use imap_wire::response::Code;
 use imap_wire::{Append, AppendMessage, Tag};
@@ -31,24 +31,24 @@ pub(super) struct Incoming {
     spelling: Option<(MailboxName, Box<str>)>,
     /// For messages that come without a date.
     zone: ClusterZone,
-    /// Those that are whole.
+    /// The messages that have arrived completely.
     appending: Appending,
-    /// What the account may hold, as it was before the first of them.
+    /// The account's quota before the first message.
     quota: Quota,
     /// Messages that the mailbox had then.
     in_mailbox: u32,
-    /// All that were announced.
+    /// Count and size of all announced messages.
     announced: Amount,
     coming: Coming,
-    /// What the command takes of the budgets, and when it has to be whole.
+    /// The command's share of the budgets, and its deadline.
     upload: Upload,
 }
 
-/// The message that comes.
+/// The message that is being received.
 struct Coming {
     flags: FlagSet,
     date: InternalDate,
-    /// What takes its bytes, or why they are dropped.
+    /// The writer for its bytes, or the reason why they are discarded.
     writer: Result<BodyWriter, Failure>,
 }
 
@@ -68,7 +68,7 @@ impl Session {
         self.decide(&tag, outcome)
     }
 
-    /// The message that came is whole, and another one is announced.
+    /// Finishes the current message and starts the next announced one.
     pub(super) async fn append_next(&mut self, tag: &Tag, message: AppendMessage) -> Result<(), End> {
         let outcome = match std::mem::replace(&mut self.doing, Doing::Nothing) {
             Doing::Append(incoming) => incoming.next(message, |limit| self.refusal(limit, NO_BUDGET)).await,
@@ -128,7 +128,7 @@ impl Session {
         }))
     }
 
-    /// The next octets of the message. Waits while the mail store has too many in hand.
+    /// Takes the next octets of the message. Waits while the mail store applies backpressure.
     pub(super) async fn append_octets(&mut self, octets: &[u8]) {
         let Doing::Append(incoming) = &mut self.doing else {
             return;
@@ -147,7 +147,7 @@ impl Session {
         }
     }
 
-    /// The last message is whole, and with it the command.
+    /// Finishes the last message and completes the command.
     pub(super) async fn append_end(&mut self) -> CommandResult {
         match std::mem::replace(&mut self.doing, Doing::Nothing) {
             Doing::Append(mut incoming) => {
@@ -179,7 +179,7 @@ impl Incoming {
         self.upload.deadline()
     }
 
-    /// Goes on with the next message. If it is refused, everything is given up.
+    /// Starts the next message. If it is rejected, aborts the whole command.
     async fn next(
         mut self: Box<Self>,
         message: AppendMessage,
@@ -195,7 +195,7 @@ impl Incoming {
         }
     }
 
-    /// Returns what the message before still holds.
+    /// Returns the resources that the previous message still holds.
     async fn take_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
         self.announced.messages += 1;
         self.announced.bytes = self.announced.bytes.saturating_add(message.size);
@@ -231,7 +231,7 @@ impl Incoming {
         Ok(Done::with(DoneCode::AppendUid(appended.uid_validity, uids), "appended"))
     }
 
-    /// Gives all messages up.
+    /// Discards all messages.
     pub(super) async fn abort(self) {
         if let Ok(writer) = self.coming.writer {
             writer.abort().await;

@@ -1,5 +1,5 @@
-//! CAPABILITY (RFC 3501, section 6.1.1), and what decides over the capabilities: a password may be sent over TLS, and in
-//! clear from the networks that the operator named (DESIGN D22); what cannot succeed is not offered.
+//! CAPABILITY (RFC 3501, section 6.1.1). Passwords are accepted over TLS, and in cleartext from the networks that the operator
+//! configured (DESIGN D22). Capabilities that cannot succeed are not advertised.
 
 use imap_wire::limits::AppendLimit;
 use imap_wire::response::{Capabilities, write_capability};
@@ -9,7 +9,7 @@ use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
 impl Session {
-    /// What can be had on this connection now.
+    /// The current capabilities of this connection.
     pub(super) fn capabilities(&self) -> Capabilities {
         Capabilities {
             authenticated: self.account.is_some(),

@@ -1,4 +1,4 @@
-//! CLOSE (RFC 3501, section 6.4.2), which expunges without telling, and UNSELECT (RFC 3691), which does not.
+//! CLOSE (RFC 3501, section 6.4.2), which expunges silently, and UNSELECT (RFC 3691), which does not expunge.
 
 use mailstore::front::{Expunges, Freshness};
 
@@ -11,7 +11,7 @@ use super::session::Session;
 impl Session {
     pub(super) async fn close(&mut self) -> CommandResult {
         if let Some(selected) = self.selected.as_mut().filter(|selected| selected.is_writable()) {
-            // Nobody wants to hear of a mailbox that is being left, unless it cannot be left.
+            // The updates are sent only if CLOSE fails and the mailbox stays selected.
             let updates = selected.sync(Freshness::Latest, Expunges::HoldBack).await?;
             let view = &selected.view;
             let uids = deleted(selected, None);

@@ -1,4 +1,4 @@
-//! COMPRESS DEFLATE (RFC 4978, section 3). A client that is refused goes on without.
+//! COMPRESS DEFLATE (RFC 4978, section 3). After a refusal, the session continues uncompressed.
 
 use imap_wire::Tag;
 use imap_wire::response::Code;

@@ -1,7 +1,7 @@
-//! CONDSTORE and QRESYNC (RFC 7162): how they are turned on, and what a client with a copy of the mailbox is told.
+//! CONDSTORE and QRESYNC (RFC 7162): enabling them, and resynchronizing a client's cached mailbox.
 //!
-//! Invariant: a client may keep the highest MODSEQ of a command's answer, unless the answer has a HIGHESTMODSEQ. Every change up to
-//! what it keeps has been told, so it can go on from there at any node.
+//! Invariant: a client may store the highest MODSEQ in a command's response, unless the response has a HIGHESTMODSEQ. Every
+//! change up to the stored value has been reported, so the client can resume from it on any node.
 
 use imap_wire::command::{FetchItem, Qresync};
 use imap_wire::response::{Code, Status, write_untagged};
@@ -15,7 +15,7 @@ use super::selected::{Selected, send_vanished};
 use super::selection::positions_in;
 use super::session::Session;
 
-/// What a client has turned on. It never goes down.
+/// The extension that the client has enabled. It never decreases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Tracking {
     /// Nothing.
@@ -31,7 +31,7 @@ impl Session {
         self.account().is_ok_and(Account::has_conditional_store)
     }
 
-    /// Turns CONDSTORE on for a command that uses it, and refuses one that uses what is not on.
+    /// Enables CONDSTORE for a command that uses it. Rejects a command that needs an extension that is not enabled.
     pub(super) fn track_for(&mut self, command: &Command) -> Result<(), Failure> {
         if self.tracking < Tracking::Qresync && command.uses_qresync() {
             return Err(Failure::Bad("this needs ENABLE QRESYNC first"));
@@ -105,7 +105,7 @@ impl Session {
             &changed.intersection(&asked),
         );
         let items = [FetchItem::Uid, FetchItem::Flags, FetchItem::ModSeq];
-        // Of a message that has gone meanwhile the client hears at its next command.
+        // The next command reports messages that were expunged in the meantime.
         self.send_answers(&items, &positions).await.map(drop)
     }
 

@@ -8,7 +8,7 @@ use mailstore::Mailstore;
 use net::budget::Budgets;
 use node_base::time_zone::ClusterZone;
 use screening::Screening;
-/// What the IMAP sessions of a node share.
+/// The configuration and services that IMAP sessions use.
 pub struct ImapContext {
     /// What the sessions of all protocols share.
     pub session: Arc<SessionContext>,

@@ -39,8 +39,8 @@ impl Session {
     }
 }
 
-/// The messages that COPY or MOVE names, and its target. With sequence numbers none of them may be gone, since a copy is
-/// whole or not at all; UIDs that are gone are passed over, as those that never were.
+/// Resolves the messages and the target of COPY or MOVE. With sequence numbers, an expunged message fails the command, because a
+/// copy is atomic. Expunged UIDs are skipped, like UIDs that never existed.
 pub(super) async fn named(
     selected: &mut Selected,
     channel: &mut Channel,
@@ -48,7 +48,7 @@ pub(super) async fn named(
 ) -> Result<(Vec<Uid>, MailboxId), Failure> {
     let target = target(selected.view.account(), command.mailbox).await?;
     if command.numbering == Numbering::Sequence {
-        // The look at the target has fetched the group's latest position. The feed may be behind that.
+        // Looking up the target fetched the group's latest position. The feed may lag behind it.
         selected.tell(channel, Freshness::Seen, Telling::NO_EXPUNGES).await?;
     }
     let view = &selected.view;
@@ -59,7 +59,7 @@ pub(super) async fn named(
     Ok((uids, target))
 }
 
-/// The mailbox that messages are to go to.
+/// Looks up the target mailbox.
 async fn target(account: &Account, name: MailboxName) -> Result<MailboxId, Failure> {
     let found = account.mailbox(name, Freshness::Latest).await;
     let info = found.map_err(Failure::of_target)?.info;

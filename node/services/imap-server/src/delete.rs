@@ -1,4 +1,4 @@
-//! DELETE (RFC 3501, section 6.3.4). Whoever deletes the mailbox that is selected has none selected then.
+//! DELETE (RFC 3501, section 6.3.4). Deleting the selected mailbox unselects it.
 
 use imap_wire::GivenName;
 use mailstore::front::Freshness;

@@ -1,5 +1,5 @@
-//! ENABLE (RFC 5161). UTF8=ACCEPT changes how mailbox names are written, and FETCH downgrades no message any more. CONDSTORE and
-//! QRESYNC change how a client hears of changes. `rev2.rs` lists what IMAP4rev2 changes.
+//! ENABLE (RFC 5161). UTF8=ACCEPT changes how mailbox names are written, and stops FETCH from downgrading messages. CONDSTORE and
+//! QRESYNC change how updates are reported. `rev2.rs` lists what IMAP4rev2 changes.
 
 use imap_wire::command::Enable;
 use imap_wire::response::write_enabled;

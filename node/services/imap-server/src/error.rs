@@ -1,13 +1,13 @@
-//! What becomes of a failure: the one place where its class gives the reply (DESIGN P6, RFC 5530).
+//! Maps each class of failure to its reply (DESIGN P6, RFC 5530).
 //!
 //! | class | reply |
 //! |---|---|
 //! | user | tagged NO with its code |
 //! | temporary | tagged `NO [UNAVAILABLE]` |
-//! | server | tagged `NO [SERVERBUG]`, of damage `NO [CORRUPTION]`, and an error in the trace, for a human |
+//! | server | tagged `NO [SERVERBUG]`, or `NO [CORRUPTION]` for damaged data, and an error in the log |
 //! | uncertain | `* BYE [UNAVAILABLE]`, no tagged reply |
 //!
-//! Causes of the last three go to the trace; the client is told what to do.
+//! The causes of the last three are logged; the client only gets advice on what to do.
 
 use std::borrow::Cow;
 
@@ -16,14 +16,14 @@ use mail_session::channel::{Gone, Halt};
 use mailstore::front::ErrorClass;
 use mailstore::{Rejection, StoreError};
 
-/// Why a command did not end well.
+/// Why a command failed.
 #[derive(Debug)]
 pub(super) enum Failure {
     /// It cannot be done: NO.
     No(Option<Code<'static>>, Cow<'static, str>),
-    /// It makes no sense: BAD.
+    /// The command is invalid: BAD.
     Bad(&'static str),
-    /// The mail store said so.
+    /// An error from the mail store.
     Store(StoreError),
     /// The session ends, and the command gets no tagged reply.
     End(End),
@@ -32,7 +32,7 @@ pub(super) enum Failure {
 /// How a session ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum End {
-    /// There is nobody to talk to, or nothing that could be said without breaking a reply.
+    /// Without BYE: the client is gone, or a BYE would corrupt a reply in progress.
     Silent,
     /// With BYE.
     Bye(Option<Code<'static>>, Cow<'static, str>),
@@ -61,7 +61,7 @@ impl Failure {
         Self::no(Code::ReadOnly, "the mailbox is open for reading only")
     }
 
-    /// The error of a change to the selected mailbox, or of a look at it: if it is gone, so is the session.
+    /// Maps an error from accessing the selected mailbox. If the mailbox is gone, the session ends.
     pub(super) fn of_selected(error: StoreError) -> Self {
         match error.rejection() {
             Some(Rejection::NoSuchMailbox | Rejection::NotSelectable) => Self::End(End::DELETED),
@@ -79,12 +79,12 @@ impl Failure {
         }
     }
 
-    /// The failure of a look at what has changed, where the command itself is done: only the end of the session counts.
+    /// Handles a failure to fetch updates after the command itself succeeded. Only an error that ends the session is returned.
     pub(super) fn put_off(self) -> Result<(), End> {
         if let Self::End(end) = self {
             return Err(end);
         }
-        tracing::debug!(failure = ?self, "changes are told later");
+        tracing::debug!(failure = ?self, "failed to fetch mailbox updates, will retry");
         Ok(())
     }
 
@@ -107,7 +107,7 @@ fn of_store(error: &StoreError) -> Result<(Status, Option<Code<'static>>, Cow<'s
             Ok((Status::No, Some(Code::Unavailable), text.into()))
         }
         ErrorClass::Temporary => {
-            tracing::debug!(%error, "a command is refused for now");
+            tracing::debug!(%error, "a command failed temporarily");
             let text = "this cannot be done at the moment, try again later";
             Ok((Status::No, Some(Code::Unavailable), text.into()))
         }

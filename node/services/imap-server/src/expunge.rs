@@ -11,7 +11,7 @@ use super::selection::ranges;
 use super::session::Session;
 
 impl Session {
-    /// Expunges what has `\Deleted`, whoever set it; of a set of UIDs, if there is one.
+    /// Expunges the messages with `\Deleted`, whichever session set it. `set` restricts this to some UIDs.
     pub(super) async fn expunge(&mut self, set: Option<&SequenceSet>) -> CommandResult {
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         if !selected.is_writable() {
@@ -32,7 +32,7 @@ impl Session {
     }
 }
 
-/// What of the view has `\Deleted`.
+/// The UIDs in the view that have `\Deleted`.
 pub(super) fn deleted(selected: &Selected, set: Option<&SequenceSet>) -> Vec<Uid> {
     let wanted = set.map(|set| ranges(selected, Numbering::Uid, set));
     let entries = selected.view.entries().iter().filter(|entry| {

@@ -1,6 +1,6 @@
-//! Heavy commands wait for a turn: a SEARCH that reads messages, and SORT, THREAD, COPY or MOVE of many.
+//! Limits the concurrency of heavy commands: a SEARCH that reads messages, and SORT, THREAD, COPY or MOVE of many messages.
 //!
-//! FETCH and STORE take no turn. They go at the pace at which the client reads, so a slow line would hold the turn.
+//! FETCH and STORE take no permit. They run as fast as the client reads, so a slow connection would hold the permit for long.
 
 use std::pin::pin;
 
@@ -23,7 +23,7 @@ impl Session {
         positions(selected, copy.numbering, &copy.set).is_ok_and(|named| named.len() > LIGHT_MESSAGES_MAX)
     }
 
-    /// Waits for a turn if the command is heavy. The client gets a line now and then, so that it does not hang up.
+    /// Waits for a permit if the command is heavy. Sends periodic progress lines, so that the client does not time out.
     pub(super) async fn turn_if(&mut self, is_heavy: bool) -> Result<Option<Turn>, Failure> {
         if !is_heavy {
             return Ok(None);

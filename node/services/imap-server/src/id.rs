@@ -1,4 +1,4 @@
-//! ID (RFC 2971): names for the trace, decided upon by nobody.
+//! ID (RFC 2971). The client's values are only logged.
 
 use imap_wire::command::IdPairs;
 use imap_wire::response::write_id;
@@ -8,7 +8,7 @@ use super::session::Session;
 
 impl Session {
     pub(super) fn id(&mut self, client: &IdPairs) -> CommandResult {
-        tracing::debug!(?client, "a client says what it is");
+        tracing::debug!(?client, "received the client's ID");
         let ours = [("name", "Holdfast"), ("version", env!("CARGO_PKG_VERSION"))];
         write_id(&mut self.channel.out, &ours);
         Ok(Done::new("pleased to meet you"))

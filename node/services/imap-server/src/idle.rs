@@ -1,4 +1,4 @@
-//! IDLE (RFC 2177): what happens is told as it happens, until the client says DONE. `news.rs` does the telling.
+//! IDLE (RFC 2177): pushes updates until the client sends DONE. `news.rs` sends them.
 
 use imap_wire::Tag;
 use imap_wire::limits::IDLE_KEEPALIVE;
@@ -10,7 +10,7 @@ use super::error::Failure;
 use super::session::{Doing, Session};
 
 impl Session {
-    /// Begins with everything that any node acknowledged before (DESIGN D6).
+    /// Starts by reporting every change that any node has acknowledged (DESIGN D6).
     pub(super) async fn idle(&mut self, tag: &Tag) -> Result<(), Failure> {
         write_continuation(&mut self.channel.out, "idling");
         self.machine.begin_idle(tag.clone());
@@ -19,13 +19,13 @@ impl Session {
         Ok(self.tell_listener(Freshness::Latest).await?)
     }
 
-    /// Nothing was sent for a while.
+    /// Sends a keep-alive line after a period without output.
     pub(super) fn keep_alive(&mut self) {
         write_untagged(&mut self.channel.out, Status::Ok, None, "still here");
         self.put_off_keep_alive();
     }
 
-    /// Something was sent.
+    /// Restarts the keep-alive timer after output.
     pub(super) fn put_off_keep_alive(&mut self) {
         if let Doing::Idle { keep_alive } = &mut self.doing {
             *keep_alive = Instant::now() + IDLE_KEEPALIVE;

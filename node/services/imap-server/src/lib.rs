@@ -2,12 +2,12 @@
 //! to the mail store. One file per command.
 //!
 //! Invariants
-//! - One function acknowledges: [`Session::complete`] sends every tagged reply, after the group has committed and
-//!   applied what it acknowledges (DESIGN P1). What is uncertain ends in BYE without a tagged reply (DESIGN P6).
-//! - Sequence numbers change for the client exactly when it is told: EXPUNGE never goes out during FETCH, STORE and
-//!   SEARCH, nor without a command (RFC 3501, section 7.4.1) unless NOTIFY asks for that.
-//! - Of a message that goes in or out a few pieces are in memory, whatever its size.
-//! - Nobody waits for this client but this task, and it waits for a silent or slow one for a bounded time.
+//! - Only [`Session::complete`] sends tagged replies, after the group has committed and applied the change (DESIGN P1). An
+//!   uncertain outcome ends in BYE without a tagged reply (DESIGN P6).
+//! - Sequence numbers change exactly when the client is notified. EXPUNGE is never sent during FETCH, STORE and SEARCH, nor
+//!   between commands (RFC 3501, section 7.4.1) unless NOTIFY asks for it.
+//! - Messages are streamed: only a few pieces are in memory, whatever the size.
+//! - Only the session's own task waits for its client, and always with a timeout.
 //!
 //! Must not know: the grammar of commands, consensus, databases.
 
@@ -64,7 +64,7 @@ use session::Session;
 
 pub use self::context::ImapContext;
 
-/// Speaks IMAP with one client until it leaves, breaks off, stays silent for too long, or the node stops.
+/// Serves IMAP to one client until it logs out, disconnects or times out, or the node stops.
 pub async fn serve(connection: Connection, context: Arc<ImapContext>) {
     Session::new(connection, context).run().await;
 }

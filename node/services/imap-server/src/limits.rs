@@ -1,4 +1,4 @@
-//! Every bound of an IMAP session beyond those of the wire, in one place, with the relations between them proved.
+//! The limits of an IMAP session beyond those of the wire, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -10,24 +10,23 @@ use mail_message::limits::SEARCH_KEY_BYTES_MAX;
 use mail_session::limits as common;
 use mailstore::limits::{MESSAGES_PER_APPEND, UPLOAD_IDLE_MS};
 
-/// Bytes of replies after which they are sent before the next one is made: what a client that does not read can make us
-/// hold.
+/// Buffered reply bytes that trigger a write. Bounds the memory held for a client that does not read.
 pub const OUTPUT_BYTES: usize = common::OUTPUT_BYTES;
-/// An output buffer that has grown beyond this is given back once everything is said, so that idle sessions stay small.
+/// An output buffer larger than this is freed after a flush, so that idle sessions stay small.
 pub const OUTPUT_KEEP_BYTES: usize = 4 << 10;
 /// Bytes that are written under one time limit.
 pub const WRITE_BYTES: usize = common::WRITE_BYTES;
-/// How long the client may take for them: over two minutes of a dead radio link, and 182 octets a second.
+/// Timeout for such a write. It tolerates over two minutes of a dead radio link, and 182 octets a second.
 pub const WRITE_WITHIN: Duration = common::WRITE_WITHIN;
 
-/// Bytes that are read at a time from a client that says little.
+/// Read size for a quiet client.
 pub const READ_BYTES_QUIET: usize = 2 << 10;
-/// The same during IDLE: room for DONE and a usual command behind it.
+/// Read size during IDLE: enough for DONE and a typical command after it.
 pub const READ_BYTES_IDLE: usize = 128;
-/// The same from a client that has filled that.
+/// Read size after a client has filled the smaller buffer.
 pub const READ_BYTES_BUSY: usize = common::READ_BYTES_BUSY;
 
-/// When a session in IDLE, or with NOTIFY, looks again for changes that it could not read: a failover is over by then.
+/// Delay before a session in IDLE, or with NOTIFY, retries a failed read of updates. Long enough for a failover.
 pub const IDLE_RETRY: Duration = Duration::from_secs(2);
 
 /// New messages of which NOTIFY sends FETCH items at once; with more the client gets NOTIFICATIONOVERFLOW.
@@ -36,10 +35,10 @@ pub const NOTIFIED_MESSAGES_MAX: usize = 10_000;
 /// How long a TLS handshake may take.
 pub const TLS_HANDSHAKE_WITHIN: Duration = common::START_TLS_WITHIN;
 
-/// By when a client has to have logged in: before that a connection costs nothing but its place.
+/// Deadline for logging in. Until then, a connection costs only its slot.
 pub const LOGIN_WITHIN: Duration = Duration::from_secs(15 * 60);
-/// Wrong passwords on one connection, after which it ends. Some programs try one that was mistyped in three ways. Delays between them are
-/// the authenticator's.
+/// Wrong passwords after which a connection is closed. Some clients try a mistyped password in three ways. The authenticator adds
+/// the delays.
 pub const LOGIN_FAILURES_MAX: u32 = 10;
 
 /// Messages up to this size are read whole, once for all sections that a FETCH wants of them: one piece of a body.
@@ -52,15 +51,15 @@ pub const BATCH_MESSAGES: usize = 64;
 pub const BATCHES_AT_ONCE: usize = 2;
 /// Messages that are read side by side where they cannot be read at once.
 pub const MESSAGES_READ_AHEAD: usize = 4;
-/// Of chosen header fields so much is kept between counting and sending; longer ones are read twice.
+/// Selected header fields up to this size are buffered between counting and sending; longer ones are read twice.
 pub const FILTERED_BYTES_KEPT: usize = 64 << 10;
-/// Of a BINARY section so much is kept between counting and sending; a longer one is decoded twice.
+/// A BINARY section up to this size is buffered between counting and sending; a longer one is decoded twice.
 pub const BINARY_BYTES_KEPT: usize = 1 << 20;
 /// Encoded bytes that BINARY decodes in one step. The next chunk of a part repeats one step at most.
 pub const BINARY_STEP_BYTES: usize = 16 << 10;
 /// Encoded bytes between the positions in a part at which a session can resume decoding, in any order.
 pub const BINARY_CHECKPOINT_BYTES: u64 = 256 << 10;
-/// Where the kept header fields have a gap, a command reads at least so many messages: small gaps then share their queries.
+/// Fewest messages that a command reads on a miss in the header field cache, so that small gaps share a query.
 pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
 /// Literals from this size on are sent from where they are, without being copied into the output buffer.
 pub const SENT_IN_PLACE_BYTES: usize = 8 << 10;
@@ -68,21 +67,21 @@ pub const SENT_IN_PLACE_BYTES: usize = 8 << 10;
 /// A page of rows is read as one range when it holds at most so many messages per message that is wanted.
 pub const ROWS_READ_PER_WANTED: usize = 8;
 
-/// Messages whose flags are looked at before others have their turn.
+/// Messages whose flags are processed before the task yields.
 pub const MESSAGES_PER_TURN: usize = 4_096;
 
-/// Names of mailboxes that are held against a pattern before others have their turn.
+/// Mailbox names that are matched against a pattern before the task yields.
 pub const NAMES_PER_TURN: usize = 16;
 
 /// How long one SEARCH may take; then `NO [LIMIT]`. It reads some gigabytes of text in that time.
 pub const SEARCH_WITHIN: Duration = Duration::from_secs(10 * 60);
-/// How often a long SEARCH says that it is still at work: less than clients and address translators wait.
+/// Interval between progress lines of a long SEARCH. Shorter than the timeouts of clients and NAT routers.
 pub const SEARCH_PROGRESS: Duration = Duration::from_secs(15);
 /// Strings of one SEARCH that are looked for in messages: each costs time for every octet read.
 pub const SEARCH_STRINGS_MAX: usize = 64;
 /// Bytes of chosen header fields that SEARCH keeps of one message.
 pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
-/// Octets that SEARCH looks at before others have their turn: less than a millisecond.
+/// Octets that SEARCH scans before the task yields: less than a millisecond.
 pub const SEARCH_BYTES_PER_TURN: usize = 64 << 10;
 
 /// Bytes of a subject or name that SORT compares.
@@ -91,20 +90,19 @@ pub const SORT_TEXT_BYTES_MAX: usize = 256;
 pub const SORT_BYTES_MAX: usize = 64 << 20;
 /// Messages of one THREAD; then `NO [LIMIT]`. Each takes about 150 bytes.
 pub const THREAD_MESSAGES_MAX: usize = 500_000;
-/// Messages that THREAD knows only from references; references to further ones are passed over.
+/// Messages that THREAD knows only from references. References to further ones are ignored.
 pub const THREAD_MISSING_MAX: usize = 250_000;
-/// Steps that one THREAD takes to see that links make no loop; a link that needs more is not made. Only forged references need many.
+/// Steps that one THREAD spends on loop detection. A link that needs more is not made. Only forged references need many.
 pub const THREAD_STEPS_MAX: usize = 20_000_000;
 
 /// How long a client may take for the message of one APPEND: as long as over SMTP.
 pub const APPEND_WITHIN: Duration = smtp_wire::limits::MESSAGE_TIMEOUT;
-/// How long it may take for further messages of the same command, all together: an idle upload of the first one is swept
-/// later.
+/// Timeout for all further messages of the same command together. It expires before the idle upload of the first one is swept.
 pub const MULTIAPPEND_WITHIN: Duration = Duration::from_mins(45);
 
 /// SORT, THREAD, COPY and MOVE of more messages than this are heavy commands.
 pub const LIGHT_MESSAGES_MAX: usize = 1_000;
-/// How long a heavy command waits for its turn; then `NO [UNAVAILABLE]`.
+/// How long a heavy command waits for a permit; then `NO [UNAVAILABLE]`.
 pub const TURN_WITHIN: Duration = Duration::from_mins(5);
 /// How often it checks meanwhile whether its session has to end.
 pub const TURN_CHECKED_EVERY: Duration = Duration::from_secs(1);

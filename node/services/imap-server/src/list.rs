@@ -22,7 +22,7 @@ use super::limits::NAMES_PER_TURN;
 use super::outcome::{CommandResult, Done};
 use super::session::Session;
 
-/// A name of the answer.
+/// One name in the response.
 #[derive(Default)]
 struct Listed<'a> {
     /// A subscription outlives its mailbox.
@@ -148,7 +148,7 @@ fn has_wanted_use(all: &MailboxList, info: Option<&MailboxInfo>, options: &ListO
     !options.only_special || info.is_some_and(|info| all.uses_of(info).next().is_some())
 }
 
-/// Holds names against patterns, and lets others have their turn.
+/// Matches names against patterns, and yields periodically.
 struct Matcher<'a> {
     patterns: &'a [ListPattern],
     tries: usize,
@@ -174,7 +174,7 @@ impl Matcher<'_> {
     }
 }
 
-/// What LIST and LSUB say of a mailbox among `all`.
+/// The LIST and LSUB attributes of a mailbox in `all`.
 pub(super) fn attributes(all: &MailboxList, info: &MailboxInfo) -> Vec<ListAttribute> {
     attributes_of(&all.listing(&info.name))
 }
@@ -194,7 +194,7 @@ fn attributes_of(listing: &Listing) -> Vec<ListAttribute> {
     no_select.into_iter().chain([children]).chain(special).collect()
 }
 
-/// Writes a LIST that no LIST command has asked for. It has every attribute.
+/// Writes an unsolicited LIST response, with all attributes.
 pub(super) fn write_listing(
     out: &mut BytesMut,
     listing: &Listing,

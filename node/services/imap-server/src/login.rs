@@ -1,5 +1,4 @@
-//! LOGIN (RFC 3501, section 6.2.3), and what it has in common with AUTHENTICATE: whoever proves a password gets the
-//! account (RFC 5530 for the codes).
+//! LOGIN (RFC 3501, section 6.2.3), and the steps that it shares with AUTHENTICATE. The response codes follow RFC 5530.
 
 use auth::LoginError;
 use imap_wire::SessionState;
@@ -33,7 +32,7 @@ impl Session {
         }
     }
 
-    /// Refuses passwords where anybody could read along.
+    /// Refuses passwords on a connection that could be eavesdropped.
     pub(super) fn check_privacy(&self) -> Result<(), Failure> {
         if self.takes_passwords() {
             return Ok(());
@@ -42,7 +41,7 @@ impl Session {
         Err(Failure::no(Code::PrivacyRequired, text))
     }
 
-    /// Takes the account up, or says why not.
+    /// Enters the authenticated state, or returns the reason for the refusal.
     pub(super) fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> CommandResult {
         let (user, pass) = checked.map_err(|error| self.login_failed(&error))?;
         self.channel.admit(pass);
@@ -55,7 +54,7 @@ impl Session {
         let code = match error {
             LoginError::TooManyConnections | LoginError::NoIssuerKeys => Code::Unavailable,
             LoginError::Denied | LoginError::BadToken(_) | LoginError::BadBinding => Code::AuthenticationFailed,
-            // Said to those only who know the password.
+            // Returned only if the password is right.
             LoginError::Disabled => Code::ContactAdmin,
             LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {
                 Code::Unavailable

@@ -8,7 +8,7 @@ use super::outcome::Done;
 use super::session::Session;
 
 impl Session {
-    /// Says good-bye and ends the session.
+    /// Sends BYE and ends the session.
     pub(super) async fn logout(&mut self, tag: &Tag) -> Result<Option<Done>, Failure> {
         self.selected = None;
         self.machine.set_state(SessionState::Logout);

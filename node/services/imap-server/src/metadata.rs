@@ -53,7 +53,7 @@ impl Session {
     pub(super) async fn get_metadata(&mut self, GetMetadata { mailbox, request }: GetMetadata) -> CommandResult {
         self.check_metadata()?;
         let account = self.account()?;
-        // Either reading brings this node up to date for those that follow (DESIGN D6).
+        // Either read brings this node up to date for the later reads (DESIGN D6).
         let owner = match &mailbox {
             Some(name) => Some((name, account.mailbox(name.clone(), Freshness::Latest).await?.info.id)),
             None => account.quota(Freshness::Latest).await.map(|_| None)?,

@@ -24,7 +24,7 @@ impl Session {
         };
         let channel = &mut self.channel;
         let (uids, target) = named(selected, channel, command).await?;
-        // Entries before one that failed have moved their messages: that is told too.
+        // Entries before a failed one have moved their messages, so report those too.
         let (moved, error) = match account.move_messages(selected.view.mailbox(), &uids, target).await {
             Ok(moved) => (moved, None),
             Err((moved, error)) => (moved, Some(error)),

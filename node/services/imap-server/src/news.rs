@@ -1,6 +1,7 @@
-//! What a client is told without having asked: at the end of a command, during IDLE, and after NOTIFY at any time.
+//! Unsolicited responses: at the end of a command, during IDLE, and at any time after NOTIFY.
 //!
-//! Invariant: news that could not be read stays news. The session tries again at `retry`, and until then nothing else wakes it.
+//! Invariant: updates that could not be read stay pending. The session retries at `retry`, and no other update wakes it before
+//! then.
 
 use std::future::pending;
 
@@ -14,12 +15,12 @@ use super::limits::IDLE_RETRY;
 use super::selected::{Selected, Telling};
 use super::session::{Doing, Session};
 
-/// What wakes a session that listens.
+/// The wake-up condition of a session that waits for updates.
 pub(super) enum Wake {
     Never,
     Now,
     At(Instant),
-    /// News of the account, or of the selected mailbox if that may be told.
+    /// An update of the account, or of the selected mailbox if that may be reported.
     ByFeeds(Option<Telling>),
 }
 
@@ -29,7 +30,7 @@ impl Wake {
         let telling = match self {
             Self::Never => return pending().await,
             Self::Now => return,
-            // Boxed, so that a session does not hold the room for it.
+            // Boxed to keep the session's future small.
             Self::At(retry) => return Box::pin(sleep_until(retry)).await,
             Self::ByFeeds(telling) => telling,
         };
@@ -48,7 +49,7 @@ impl Wake {
 }
 
 impl Session {
-    /// What may be told while the session waits; `None` if the client does not listen now.
+    /// The updates that may be sent while the session waits. `None` if the client expects none now.
     fn listening(&self) -> Option<Telling> {
         match self.doing {
             Doing::Idle { .. } => Some(Telling::ALL),
@@ -57,7 +58,7 @@ impl Session {
         }
     }
 
-    /// As much of `telling` as the client wants to hear of the selected mailbox.
+    /// Narrows `telling` to the updates of the selected mailbox that the client has asked for.
     fn wanted(&self, telling: Telling) -> Option<Telling> {
         match &self.notifying {
             Some(notifying) => notifying.narrow(telling),
@@ -74,7 +75,7 @@ impl Session {
         }
     }
 
-    /// Others did something, or it is time to look again for what could not be read.
+    /// Handles an update from another session, or retries a failed read of updates.
     pub(super) async fn on_news(&mut self) -> Result<(), End> {
         let freshness = self.retry.map_or(Freshness::Seen, |_| Freshness::Latest);
         self.tell_listener(freshness).await
@@ -101,13 +102,13 @@ impl Session {
         Ok(())
     }
 
-    /// Tells what has happened in the selected mailbox, and in those that NOTIFY names.
+    /// Reports changes in the selected mailbox, and in those that NOTIFY names.
     pub(super) async fn tell_all(&mut self, freshness: Freshness, telling: Telling) -> Result<(), Failure> {
         self.tell_selected(freshness, telling, &[]).await?;
         self.tell_watched(freshness).await
     }
 
-    /// Tells what has happened in the selected mailbox. `own` has the messages that the client has just put there, ascending.
+    /// Reports changes in the selected mailbox. `own` has the messages that the client has just added there, ascending.
     pub(super) async fn tell_selected(
         &mut self,
         freshness: Freshness,

@@ -1,5 +1,5 @@
-//! NOOP and CHECK (RFC 3501, sections 6.1.2 and 6.4.1): everything that any node acknowledged before is told (DESIGN
-//! D6). There is nothing else for CHECK to do: what is acknowledged is durable.
+//! NOOP and CHECK (RFC 3501, sections 6.1.2 and 6.4.1) report every change that any node has acknowledged (DESIGN D6). CHECK has
+//! nothing else to do, because acknowledged changes are durable.
 
 use mailstore::front::Freshness;
 

@@ -1,4 +1,4 @@
-//! How a command ends well: what its tagged OK says.
+//! The result of a successful command: the contents of its tagged OK.
 
 use imap_wire::response::{Capabilities, Code, MailboxObjectId};
 use mail_model::{ModSeq, Uid, UidValidity};
@@ -7,17 +7,17 @@ use mailstore::command::Copied;
 
 use super::error::Failure;
 
-/// A command's end: an acknowledgement, or why there is none.
+/// The result of a command.
 pub(super) type CommandResult = Result<Done, Failure>;
 
-/// See the module.
+/// The code and text of a tagged OK.
 #[derive(Debug)]
 pub(super) struct Done {
     pub(super) code: DoneCode,
     pub(super) text: &'static str,
 }
 
-/// A response code with what it is made of.
+/// A response code that owns its data.
 #[derive(Debug)]
 pub(super) enum DoneCode {
     None,
@@ -66,7 +66,7 @@ impl DoneCode {
         }
     }
 
-    /// As the wire has it.
+    /// Converts it to the wire type.
     pub(super) fn code(&self) -> Option<Code<'_>> {
         Some(match self {
             Self::None => return None,
@@ -100,7 +100,7 @@ impl CopyUid {
         })
     }
 
-    /// As the wire has it.
+    /// Converts it to the wire type.
     pub(super) fn code(&self) -> Code<'_> {
         Code::CopyUid(self.validity, &self.source, &self.target)
     }

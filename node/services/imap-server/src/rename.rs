@@ -1,4 +1,5 @@
-//! RENAME (RFC 3501, section 6.3.5; DESIGN M5): what lies below comes along; INBOX gives its messages and stays.
+//! RENAME (RFC 3501, section 6.3.5; DESIGN M5). Children are renamed too. Renaming INBOX moves its messages and leaves it in
+//! place.
 
 use imap_wire::command::Rename;
 
@@ -9,7 +10,7 @@ impl Session {
     pub(super) async fn rename(&mut self, Rename { from, to }: Rename) -> CommandResult {
         self.account()?.rename(from.name.clone(), to.name.clone()).await?;
         if let Some(selected) = &mut self.selected {
-            // INBOX has given its messages away.
+            // Renaming INBOX has emptied it.
             selected.changed(selected.view.mailbox());
         }
         if from.spelling.is_some() || to.spelling.is_some() {

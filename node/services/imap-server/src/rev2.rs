@@ -25,15 +25,15 @@ impl Session {
         }
     }
 
-    /// Tells the client under which name the mailbox of its command is known (section 6.3.9.7). The command is done already, so
-    /// nothing here fails it.
+    /// Sends the normalized name of the command's mailbox (section 6.3.9.7). The command has already succeeded, so errors here do
+    /// not fail it.
     pub(super) async fn tell_normal_name(&mut self, name: &MailboxName, spelling: Option<&str>) {
         let Some(account) = self.account.as_ref().filter(|_| self.is_rev2 && spelling.is_some()) else {
             return;
         };
         match account.listing(name).await {
             Ok(listing) => write_listing(&mut self.channel.out, &listing, name, spelling, self.machine.encoding()),
-            Err(error) => tracing::debug!(%error, "a client is not told the normal form of a name"),
+            Err(error) => tracing::debug!(%error, "failed to report the normalized mailbox name"),
         }
     }
 }

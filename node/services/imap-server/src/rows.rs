@@ -1,7 +1,7 @@
 //! Rows of many messages, page by page, for FETCH and SEARCH.
 //!
-//! Messages that another session expunged are there as long as the mail store keeps them (DESIGN M11); for one that is
-//! gone for good there is `None`.
+//! Messages that another session expunged are returned as long as the mail store retains them (DESIGN M11). After that, their row
+//! is `None`.
 
 use mail_model::{ModSeq, Uid};
 use mailstore::StoreError;
@@ -33,7 +33,7 @@ impl<'a> Pages<'a> {
         self.positions.is_empty()
     }
 
-    /// The next page of everything about messages.
+    /// The next page of full message details.
     pub(super) async fn details(&mut self, structure: bool) -> Result<Page<Details>, Failure> {
         let (asked, wanted) = self.asked();
         let account = self.view.account();
@@ -41,7 +41,7 @@ impl<'a> Pages<'a> {
         self.take(asked, &wanted, found, |details| details.summary.uid)
     }
 
-    /// The next page of what is known of messages without what leads to their octets; empty when there is none left.
+    /// The next page of summaries, which lack the location of the octets. Empty at the end.
     pub(super) async fn summaries(&mut self, structure: bool) -> Result<Page<Summary>, Failure> {
         let Some(first) = self.positions.first().copied() else {
             return Ok(Vec::new());
@@ -60,7 +60,7 @@ impl<'a> Pages<'a> {
         Ok(page)
     }
 
-    /// The same, of each message for itself.
+    /// The next page of summaries, looked up by UID instead of by range.
     async fn chosen(&mut self, structure: bool) -> Result<Page<Summary>, Failure> {
         let (asked, wanted) = self.asked();
         let account = self.view.account();
@@ -68,13 +68,13 @@ impl<'a> Pages<'a> {
         self.take(asked, &wanted, found, |summary| summary.uid)
     }
 
-    /// As many positions as one question may name, and their UIDs.
+    /// As many positions as one query may name, and their UIDs.
     fn asked(&self) -> (&'a [usize], Vec<Uid>) {
         let asked = &self.positions[..self.positions.len().min(DETAILS_PER_QUERY)];
         (asked, uids(self.view, asked))
     }
 
-    /// Goes on behind the answer to such a question.
+    /// Pairs a query's result with its positions, and advances past them.
     fn take<T>(
         &mut self,
         asked: &[usize],
@@ -83,7 +83,7 @@ impl<'a> Pages<'a> {
         uid: fn(&T) -> Uid,
     ) -> Result<Page<T>, Failure> {
         let (found, more) = found.map_err(Failure::of_selected)?;
-        // A page that ends early ends behind its last message; those before it that are missing are gone.
+        // A truncated page ends after its last message. Missing messages before that one are gone.
         let covered = match found.last().filter(|_| more).map(uid) {
             Some(last) => wanted.partition_point(|uid| *uid <= last),
             None => asked.len(),
@@ -120,7 +120,7 @@ impl<'a> Pages<'a> {
         Ok(found)
     }
 
-    /// Looks for what is no longer among the messages, but may still be kept.
+    /// Fills in expunged messages that the store still retains.
     async fn fill_expunged(&self, page: &mut [(usize, Option<Summary>)]) -> Result<(), Failure> {
         let missing: Vec<usize> = page
             .iter()
@@ -139,7 +139,7 @@ impl<'a> Pages<'a> {
     }
 }
 
-/// The MODSEQ of each message at `positions`, which ascend. Those that are gone for good are left out.
+/// The MODSEQ of each message at `positions`, which ascend. Omits messages that are permanently gone.
 pub(super) async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<Vec<(usize, ModSeq)>, Failure> {
     let (mut pages, mut found) = (Pages::new(view, positions), Vec::new());
     while !pages.is_over() {
@@ -149,7 +149,7 @@ pub(super) async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<V
     Ok(found)
 }
 
-/// Puts what was found, in the order of UIDs, to its position.
+/// Pairs the rows, which are in UID order, with their positions.
 fn pair<T>(asked: &[usize], wanted: &[Uid], found: Vec<T>, uid: fn(&T) -> Uid) -> Page<T> {
     let mut found = found.into_iter().peekable();
     let pairs = asked.iter().zip(wanted).map(|(at, wanted)| {

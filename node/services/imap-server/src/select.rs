@@ -73,8 +73,8 @@ impl Session {
         if let Some(known) = &command.qresync {
             Box::pin(self.resync(known)).await.inspect_err(|_| self.leave())?;
         }
-        // It comes last, so that a client that loses its connection before has nothing wrong to keep.
-        // Clients that have not asked get it, too: Thunderbird uses CONDSTORE only once it has seen this code.
+        // Sent last, so that a client that disconnects earlier does not store a wrong value. Clients that have not asked get it
+        // too: Thunderbird uses CONDSTORE only after it has seen this code.
         if self.offers_condstore() {
             self.write_highest_modseq();
         }

@@ -1,8 +1,8 @@
-//! The selected mailbox: the view that the client has been shown, and news of what others do to it.
+//! The selected mailbox: the view that the client has been shown, and updates from other sessions.
 //!
 //! Invariants
-//! - The feed began before the view was opened, so that no change falls between them.
-//! - A look that failed is made up for: `stale` stays set until one succeeds.
+//! - The feed starts before the view is opened, so no change is missed.
+//! - A failed sync is retried: `stale` stays set until one succeeds.
 
 use bytes::BytesMut;
 use imap_wire::response::{self, Code, FetchReply, Status};
@@ -21,10 +21,10 @@ use super::error::{End, Failure};
 use super::rows::modseqs;
 use super::selection::{positions_in, ranges_of, seq_at};
 
-/// See the module.
+/// A session's state for its selected mailbox.
 pub(super) struct Selected {
     pub(super) view: MailboxView,
-    /// How the client hears of changes.
+    /// How changes are reported to the client.
     pub(super) tracking: Tracking,
     /// Whether the client has enabled IMAP4rev2.
     pub(super) is_rev2: bool,
@@ -37,21 +37,21 @@ pub(super) struct Selected {
     /// For SAVEDATE and WITHIN.
     pub(super) zone: ClusterZone,
     feed: AccountFeed,
-    /// Something happened that the view may not have.
+    /// The view may be out of date.
     stale: bool,
     /// Expunges may be held back.
     owes_expunges: bool,
-    /// UIDs of which the client may assume other flags than they have, since its STORE.
+    /// UIDs whose flags the client may have wrong since its STORE.
     owed_flags: NumberRanges,
 }
 
-/// What may be told, and how.
+/// Which updates may be sent, and in what form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Telling {
     pub(super) expunges: Expunges,
     /// Whether FETCH has the UID, as in answers to UID commands (RFC 3501, section 6.4.8).
     pub(super) uids: bool,
-    /// Whether changes of flags are told at all.
+    /// Whether flag changes are reported.
     pub(super) flags: bool,
 }
 
@@ -131,7 +131,7 @@ impl Selected {
         self.view.mode() == SelectMode::ReadWrite
     }
 
-    /// Whether there may be something to tell.
+    /// Whether updates may be pending.
     pub(super) fn has_news(&mut self, telling: Telling) -> bool {
         while let Some(news) = self.feed.try_next() {
             self.stale |= self.concerns(&news);
@@ -139,24 +139,24 @@ impl Selected {
         self.stale || !self.owed_flags.is_empty() || (self.owes_expunges && telling.expunges == Expunges::Tell)
     }
 
-    /// This session itself changed a mailbox: if it is this one, there is something to tell, whether or not the feed has
-    /// it already.
+    /// Records that this session changed a mailbox. If it is the selected one, the view is stale, even before the feed reports
+    /// it.
     pub(super) fn changed(&mut self, mailbox: MailboxId) {
         self.stale |= mailbox == self.view.mailbox();
     }
 
-    /// The flags of these messages go out with the next news, even if the view finds no change in them.
+    /// Sends the flags of these messages with the next updates, even if the view finds no change in them.
     pub(super) fn owe_flags(&mut self, uids: impl Iterator<Item = Uid>) {
         let more = uids.map(|uid| uid.get()..=uid.get());
         self.owed_flags = self.owed_flags.iter().chain(more).collect();
     }
 
-    /// Waits until there may be something to tell. Cancel safe.
+    /// Waits until updates may be pending. Cancel safe.
     pub(super) async fn news(&mut self, telling: Telling) {
         while !self.has_news(telling) {
             match self.feed.next().await {
                 Some(news) => self.stale |= self.concerns(&news),
-                // The node shuts down, and says so in another way.
+                // The node is shutting down; the session learns that from its channel.
                 None => std::future::pending().await,
             }
         }
@@ -171,7 +171,7 @@ impl Selected {
         }
     }
 
-    /// Brings the view up to date; what it returns is to be told.
+    /// Syncs the view. The caller must send the returned updates.
     pub(super) async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, Failure> {
         self.stale = true;
         let updates = self
@@ -184,7 +184,7 @@ impl Selected {
         Ok(updates)
     }
 
-    /// Brings the view up to date and tells the client.
+    /// Syncs the view and sends the updates.
     pub(super) async fn tell(
         &mut self,
         channel: &mut Channel,
@@ -192,7 +192,7 @@ impl Selected {
         telling: Telling,
     ) -> Result<(), Failure> {
         let updates = self.sync(freshness, telling.expunges).await?;
-        // Boxed, so that an idle session does not hold the room for it.
+        // Boxed to keep an idle session's future small.
         Box::pin(self.send(channel, &updates, telling)).await?;
         if !self.owed_flags.is_empty() {
             Box::pin(self.send_owed_flags(channel, telling.uids)).await?;
@@ -247,7 +247,7 @@ impl Selected {
         Ok(())
     }
 
-    /// The same where a failure must not take back what is done: what cannot be read now is told later.
+    /// Syncs and sends updates after a command has taken effect. Updates that cannot be read now are sent later.
     pub(super) async fn tell_soon(&mut self, channel: &mut Channel, telling: Telling) -> Result<(), End> {
         self.tell(channel, Freshness::Seen, telling)
             .await

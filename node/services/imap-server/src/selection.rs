@@ -1,6 +1,6 @@
 //! What a sequence set means in a view (RFC 3501, sections 2.3.1.2, 6.4.8 and 9): positions, ascending.
 //!
-//! A sequence number that the client cannot have seen is its error; a UID that is not there is none.
+//! A sequence number that the client cannot have seen is an error. A missing UID is not.
 
 use std::num::NonZeroU32;
 use std::ops::RangeInclusive;
@@ -44,13 +44,13 @@ pub(super) fn ranges_of(numbers: impl IntoIterator<Item = u32>) -> NumberRanges 
     numbers.into_iter().map(|number| number..=number).collect()
 }
 
-/// What a client calls the messages at some positions.
+/// The sequence numbers or UIDs of the messages at `positions`.
 pub(super) fn numbers(view: &MailboxView, numbering: Numbering, positions: &[usize]) -> Vec<u32> {
     let numbers = positions.iter().filter_map(|at| number_at(view, numbering, *at));
     numbers.collect()
 }
 
-/// The same of one message.
+/// The sequence number or UID of one message.
 pub(super) fn number_at(view: &MailboxView, numbering: Numbering, position: usize) -> Option<u32> {
     match numbering {
         Numbering::Sequence => Some(seq_at(position).get()),

@@ -1,4 +1,4 @@
-//! The loop of a session: wait, take events from the wire machine, do what each asks for, answer.
+//! The session loop: waits for input, takes events from the wire machine, handles each one and replies.
 //!
 //! Invariants
 //! - A command is answered before the next one is looked at, so pipelined commands take effect in order.
@@ -38,18 +38,18 @@ static PACE: Pace = Pace {
     sent_in_place_bytes: SENT_IN_PLACE_BYTES,
     read_bytes_quiet: READ_BYTES_QUIET,
     close_within: TLS_HANDSHAKE_WITHIN,
-    // Who idles may do so for ever, as some clients do.
+    // No limit: some clients stay in IDLE indefinitely.
     connection_within: None,
 };
 
-/// See the module.
+/// The state of one IMAP connection.
 pub(super) struct Session {
     pub(super) channel: Channel,
     pub(super) machine: ImapServer,
     pub(super) context: Arc<ImapContext>,
     /// Whose session it is, after log-in.
     pub(super) account: Option<Account>,
-    /// Boxed, since the future of a session has room for the session twice.
+    /// Boxed, because a session's future stores the session twice.
     pub(super) selected: Option<Box<Selected>>,
     pub(super) doing: Doing,
     pub(super) tracking: Tracking,
@@ -57,18 +57,18 @@ pub(super) struct Session {
     pub(super) is_rev2: bool,
     /// `None` until the first NOTIFY.
     pub(super) notifying: Option<Box<Notifying>>,
-    /// Where BINARY can go on in the part that it has decoded last.
+    /// Where BINARY can resume in the part that it decoded last.
     pub(super) checkpoints: Checkpoints,
-    /// When to look again for news that could not be read.
+    /// When to retry a failed read of updates.
     pub(super) retry: Option<Instant>,
     /// Wrong passwords so far.
     pub(super) login_failures: u32,
-    /// When the session ends unless the client says something.
+    /// When the session times out without input.
     deadline: Instant,
     login_by: Instant,
 }
 
-/// What takes more than one event.
+/// The command in progress, if it spans several events.
 pub(super) enum Doing {
     Nothing,
     /// AUTHENTICATE, between its lines.
@@ -77,12 +77,12 @@ pub(super) enum Doing {
     Append(Box<Incoming>),
     /// IDLE.
     Idle {
-        /// When the client is to be sent something.
+        /// When the next keep-alive line is due.
         keep_alive: Instant,
     },
 }
 
-/// What a session waited for.
+/// The reason why a session woke up.
 enum Action {
     Heard(Heard),
     News,
@@ -112,7 +112,7 @@ impl Session {
         }
     }
 
-    /// From the greeting to the good-bye.
+    /// Runs the session from the greeting until it ends.
     pub(super) async fn run(mut self) {
         self.greet();
         let end = loop {
@@ -133,7 +133,7 @@ impl Session {
         response::write_greeting(&mut self.channel.out, Some(&code), &text);
     }
 
-    /// Does everything that has come, then waits for more.
+    /// Handles all pending events, then waits for more.
     async fn step(&mut self) -> Result<(), End> {
         while let Some(event) = self.machine.poll() {
             self.channel.check()?;
@@ -148,7 +148,7 @@ impl Session {
                 Ok(())
             }
             Action::Heard(Heard::Halt(halt)) => Err(halt.into()),
-            // Who idles may do so for ever, as some clients do; one that is gone takes nothing of what it is sent.
+            // Some clients stay in IDLE indefinitely. A dead client is detected when writes to it fail.
             Action::News => {
                 if matches!(self.doing, Doing::Idle { .. }) {
                     self.renew_deadline();
@@ -169,7 +169,7 @@ impl Session {
         }
     }
 
-    /// Everything has to be sent before. Cancel safe in all its parts.
+    /// The caller must flush first. Cancel safe in all its parts.
     async fn wait(&mut self) -> Result<Action, End> {
         let keep_alive_at = match self.doing {
             Doing::Idle { keep_alive } => Some(keep_alive),
@@ -191,7 +191,7 @@ impl Session {
             }
         };
         tokio::select! {
-            // A client that talks without pause does not hold up the end.
+            // A client that sends continuously must not delay the end of the session.
             biased;
             heard = self.channel.hear(bytes_max) => Ok(Action::Heard(heard?)),
             () = wake.wait(selected, watch) => Ok(Action::News),
@@ -213,7 +213,7 @@ impl Session {
 
     async fn on_event(&mut self, event: Event) -> Result<(), End> {
         match event {
-            // Boxed, so that a session that waits does not hold the room of the largest command.
+            // Boxed, so that a waiting session's future is not as large as the largest command's.
             Event::Command(command) => Box::pin(self.on_command(command)).await,
             Event::Continue => {
                 response::write_continuation(&mut self.channel.out, "go on");
@@ -242,7 +242,7 @@ impl Session {
         }
     }
 
-    /// A command that the machine refuses; with it goes what was under way under its tag.
+    /// Answers a command that the machine rejected, and aborts the work in progress under its tag.
     async fn on_rejected(&mut self, rejected: &Rejected) {
         if rejected.refusal.closes_mailbox {
             self.leave_for_next();
@@ -254,7 +254,7 @@ impl Session {
         self.abandon().await;
     }
 
-    /// Drops what is under way; the bytes of messages that were not appended are freed.
+    /// Aborts the command in progress, and frees the bytes of messages that were not appended.
     async fn abandon(&mut self) {
         if let Doing::Append(incoming) = std::mem::replace(&mut self.doing, Doing::Nothing) {
             Box::pin(incoming.abort()).await;
@@ -320,7 +320,7 @@ impl Session {
         done.map(Some)
     }
 
-    /// Tells what else has happened, if that may be told now, and answers.
+    /// Sends pending updates, if they are allowed now, and then the tagged reply.
     pub(super) async fn end_command(
         &mut self,
         tag: &Tag,
@@ -336,7 +336,7 @@ impl Session {
         told
     }
 
-    /// Tells the client what others did to the selected mailbox. What cannot be read now is told later.
+    /// Reports other sessions' changes to the selected mailbox. Updates that cannot be read now are sent later.
     async fn tell_news(&mut self, telling: Telling, done: Option<&Done>) -> Result<(), End> {
         let Some(selected) = &self.selected else {
             return Ok(());
@@ -347,8 +347,8 @@ impl Session {
         told.or_else(Failure::put_off)
     }
 
-    /// The one function that answers a command (DESIGN P1): OK for what is committed and applied, NO or BAD for what has
-    /// not happened. For what is uncertain there is no answer, but an end.
+    /// The only function that answers a command (DESIGN P1): OK if it is committed and applied, NO or BAD if it had no effect. An
+    /// uncertain outcome ends the session without a reply.
     pub(super) fn complete(&mut self, tag: &Tag, outcome: CommandResult) -> Result<(), End> {
         let out = &mut self.channel.out;
         match outcome {
@@ -379,8 +379,8 @@ impl Session {
     }
 }
 
-/// What may be told before the answer to a command (RFC 3501, section 7.4.1); `None` before those that change the state
-/// of the connection, and where it would be lost.
+/// The updates that may precede a command's reply (RFC 3501, section 7.4.1). `None` for commands that change the state of the
+/// connection, and where the client would lose them.
 fn telling_after(command: &Command, tracking: Tracking) -> Option<Telling> {
     if let Some(search) = command.search() {
         // RFC 7162, section 3.2.10.2.
@@ -396,7 +396,7 @@ fn telling_after(command: &Command, tracking: Tracking) -> Option<Telling> {
         Command::Store(store) => Some(Telling::during(store.numbering)),
         Command::Copy(copy) | Command::Move(copy) if copy.numbering == Numbering::Uid => Some(Telling::ALL_BY_UID),
         Command::UidExpunge(_) => Some(Telling::ALL_BY_UID),
-        // Programs that look at one mailbox while another is selected pass over what they are told of that one then, for good.
+        // Clients that query one mailbox while another is selected discard updates of the selected one, and never recover them.
         Command::Status(_) => None,
         Command::List(list) if !list.options.status.is_empty() => None,
         Command::StartTls | Command::Authenticate(_) | Command::Login(_) | Command::Logout => None,

@@ -1,4 +1,5 @@
-//! STARTTLS (RFC 3501, section 6.2.1). What came in clear behind it is dropped: anybody could have put it there.
+//! STARTTLS (RFC 3501, section 6.2.1). Cleartext input after the command is discarded, because an attacker could have injected
+//! it.
 
 use imap_wire::Tag;
 
@@ -7,7 +8,7 @@ use super::outcome::Done;
 use super::session::Session;
 
 impl Session {
-    /// Answers and takes TLS up.
+    /// Replies and starts TLS.
     pub(super) async fn start_tls(&mut self, tag: &Tag) -> Result<(), Failure> {
         if !self.channel.connection.can_start_tls() {
             return Err(Failure::Bad("TLS cannot be started here"));

@@ -60,7 +60,7 @@ impl Session {
     }
 }
 
-/// What EXPUNGE would free.
+/// The bytes that EXPUNGE would free.
 async fn deleted_bytes(account: &Account, info: &MailboxInfo) -> Result<u64, StoreError> {
     let mut bytes = 0;
     let mut from = (info.deleted > 0).then_some(1);
@@ -77,7 +77,7 @@ async fn deleted_bytes(account: &Account, info: &MailboxInfo) -> Result<u64, Sto
     Ok(bytes)
 }
 
-/// How many messages would be recent for whoever selects the mailbox next.
+/// How many messages would be recent for the next session that selects the mailbox.
 async fn recent(account: &Account, info: &MailboxInfo) -> Result<u64, StoreError> {
     let mut count = 0;
     let mut from = u32::try_from(info.first_recent).ok();

@@ -1,7 +1,7 @@
-//! STORE (RFC 3501, section 6.4.6). With `.SILENT` the client is not told what it did itself; where the flags came out
-//! otherwise, because somebody else changed them too, it is.
+//! STORE (RFC 3501, section 6.4.6). `.SILENT` suppresses the response, unless a concurrent change gave the flags a different
+//! result.
 //!
-//! A client of CONDSTORE is told every change, since it needs the new MODSEQ (RFC 7162, section 3.1.3).
+//! A CONDSTORE client gets every change, because it needs the new MODSEQ (RFC 7162, section 3.1.3).
 
 use imap_wire::Numbering;
 use imap_wire::command::{Store, StoreAction};
@@ -31,7 +31,7 @@ impl Session {
         if let Some(since) = command.unchanged_since {
             return Box::pin(self.store_unchanged(command, &uids, since)).await;
         }
-        // Mail programs often store what is there already. Confirming that is much cheaper than an entry in the log.
+        // Mail clients often store flags that are already set. Confirming that is much cheaper than a log entry.
         if changes_nothing(&command, view, &uids) {
             selected.tell(&mut self.channel, Freshness::Latest, telling).await?;
             if changes_nothing(&command, &selected.view, &uids) {
@@ -39,7 +39,7 @@ impl Session {
                     .await?;
                 return Ok(self.stored(&command, &uids));
             }
-            // The client has just been told other flags, so it has to hear the result.
+            // The client was just sent different flags, so it needs the result.
             command.silent = false;
         }
         let view = &selected.view;
@@ -54,7 +54,7 @@ impl Session {
         Ok(self.stored(&command, &uids))
     }
 
-    /// The group decides, since the view may be behind. Every named message is told, with `.SILENT` too.
+    /// The group checks the condition, because the view may be stale. Every named message is reported, even with `.SILENT`.
     async fn store_unchanged(&mut self, mut command: Store, uids: &[Uid], since: ModSeq) -> CommandResult {
         let (view, mode) = (&self.selected()?.view, mode_of(command.action));
         let stored = view
@@ -74,7 +74,7 @@ impl Session {
         ))
     }
 
-    /// The flags are stored. What cannot be read of them now is told later.
+    /// Reports the stored flags. Flags that cannot be read now are reported later.
     async fn tell_result(&mut self, command: &Store, uids: &[Uid], before: &MessageList) -> Result<(), End> {
         let Some(selected) = &mut self.selected else {
             return Ok(());
@@ -137,8 +137,8 @@ impl Session {
         Ok(())
     }
 
-    /// Messages that were expunged meanwhile have no flags any more, and that is no error. RFC 2180, section 4.2.3, suggests NO,
-    /// but the other messages have their flags, and mail programs show a NO as a failure.
+    /// Messages that were expunged meanwhile are not an error. RFC 2180, section 4.2.3, suggests NO, but the other messages got
+    /// their flags, and mail clients show a NO as a failure.
     fn stored(&self, command: &Store, uids: &[Uid]) -> Done {
         let is_gone = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
         if command.numbering == Numbering::Sequence && self.selected.as_deref().is_some_and(is_gone) {

@@ -1,11 +1,10 @@
-//! What lies between any session and its client: reads and writes with their limits of time, TLS, and what ends a session
-//! from outside.
+//! The I/O of a session: reads and writes with timeouts, TLS, and external signals that end the session.
 //!
 //! Invariants
-//! - Bytes leave in the order in which they were given. At most [`OUTPUT_BYTES`] and one reply wait.
-//! - A write that takes too long means that the client is gone.
+//! - Bytes are sent in order. At most [`OUTPUT_BYTES`] and one reply are buffered.
+//! - A write timeout means that the client is gone.
 //!
-//! Must not know: what is said, and in which protocol.
+//! Must not know: the protocol and its messages.
 
 use std::future::pending;
 use std::io;
@@ -26,22 +25,22 @@ pub struct Gone;
 
 /// The bounds that differ between protocols.
 pub struct Pace {
-    /// An output buffer that has grown beyond this is given back once everything is sent.
+    /// An output buffer larger than this is freed after a flush.
     pub output_keep_bytes: usize,
-    /// What has at least so many bytes is sent from where it is, without being copied into the output buffer.
+    /// Data of at least this size is sent directly, without a copy into the output buffer.
     pub sent_in_place_bytes: usize,
-    /// Bytes of one read from a client that says little.
+    /// Read size for a quiet client.
     pub read_bytes_quiet: usize,
-    /// Time for the end of a connection.
+    /// Timeout for closing a connection.
     pub close_within: Duration,
-    /// Time for one connection as a whole, where there is such a bound.
+    /// Maximum lifetime of a connection, if there is one.
     pub connection_within: Option<Duration>,
 }
 
-/// What a session hears while it waits.
+/// The event that ends a session's wait.
 #[derive(Debug)]
 pub enum Heard {
-    /// The client has sent this; it is not empty.
+    /// Input from the client. Never empty.
     Client(BytesMut),
     /// The session is to end.
     Halt(Halt),
@@ -56,15 +55,15 @@ pub enum Halt {
     LockedOut,
 }
 
-/// The time as machines are told it; tests can stop it.
+/// The current time for the wire machines. Tests can pause it.
 pub fn now() -> Instant {
     tokio::time::Instant::now().into_std()
 }
 
-/// See the module.
+/// A session's buffered connection to its client.
 pub struct Channel {
     pub connection: Connection,
-    /// What lies on top of it, after COMPRESS.
+    /// The compression layer, after COMPRESS.
     pub deflate: Option<Box<Deflate>>,
     /// Replies that were not sent yet.
     pub out: BytesMut,
@@ -72,12 +71,12 @@ pub struct Channel {
     sent: u64,
     read_bytes: usize,
     pace: &'static Pace,
-    /// When the connection has to be over, where there is such a bound.
+    /// When the connection's lifetime ends, if it is limited.
     pub ends_at: Option<Instant>,
     stopping: watch::Receiver<bool>,
-    /// The session has heard that the node stops.
+    /// The shutdown has been reported to the session.
     has_told_stop: bool,
-    /// The right of whoever has logged in to go on.
+    /// The logged-in user's permission to continue.
     pass: Option<Pass>,
 }
 
@@ -97,12 +96,12 @@ impl Channel {
         }
     }
 
-    /// Somebody has logged in: the session goes on as long as `pass` is good.
+    /// Records a log-in. The session continues while `pass` is valid.
     pub fn admit(&mut self, pass: Pass) {
         self.pass = Some(pass);
     }
 
-    /// Waits for at most `bytes_max` bytes of the client, or for the session to be ended. Each end is told once. Cancel
+    /// Waits for at most `bytes_max` bytes of input, or for a signal to end the session. Each signal is returned once. Cancel
     /// safe.
     pub async fn hear(&mut self, bytes_max: usize) -> Result<Heard, Gone> {
         let mut input = BytesMut::new();
@@ -116,13 +115,13 @@ impl Channel {
         };
         let read = async {
             match &mut self.deflate {
-                // Boxed, so that other sessions do not hold the room for it.
+                // Boxed to keep the future of uncompressed sessions small.
                 Some(deflate) => Box::pin(deflate.read(&mut self.connection, &mut input, bytes_max)).await,
                 None => self.connection.read(&mut input, bytes_max).await,
             }
         };
         tokio::select! {
-            // A client that talks without pause does not hold up the end.
+            // A client that sends continuously must not delay the end of the session.
             biased;
             // A sender that is gone counts as a stop, too.
             _ = self.stopping.wait_for(|stopping| *stopping), if !self.has_told_stop => {
@@ -145,7 +144,7 @@ impl Channel {
         }
     }
 
-    /// Fails when the session is to end: what takes long asks in between.
+    /// Fails if the session has to end. Long operations call it periodically.
     pub fn check(&self) -> Result<(), Halt> {
         if *self.stopping.borrow() {
             Err(Halt::Stopping)
@@ -156,13 +155,13 @@ impl Channel {
         }
     }
 
-    /// How many bytes have left: tells whether a reply that was begun can still be taken back.
+    /// The bytes sent so far. Shows whether a partly written reply can still be discarded.
     pub fn sent(&self) -> u64 {
         self.sent
     }
 
-    /// Sends everything that waits, and gives back a large buffer: what comes next may be silence. Not cancel safe, as
-    /// everything that sends.
+    /// Sends all buffered output, and frees a large buffer, because the session may now go idle. Not cancel safe, like all
+    /// methods that send.
     pub async fn flush(&mut self) -> Result<(), Gone> {
         self.send_waiting().await?;
         if self.out.capacity() > self.pace.output_keep_bytes {
@@ -171,7 +170,7 @@ impl Channel {
         Ok(())
     }
 
-    /// Sends what waits if it is much.
+    /// Sends the buffered output if the buffer is full.
     pub async fn relieve(&mut self) -> Result<(), Gone> {
         if self.out.len() >= OUTPUT_BYTES {
             self.send_waiting().await?;
@@ -187,7 +186,7 @@ impl Channel {
         Ok(())
     }
 
-    /// Sends `bytes` after what waits; few of them wait themselves.
+    /// Sends `bytes` after the buffered output. Small amounts are buffered too.
     pub async fn send(&mut self, bytes: &[u8]) -> Result<(), Gone> {
         if bytes.len() < self.pace.sent_in_place_bytes {
             self.out.extend_from_slice(bytes);
@@ -197,7 +196,7 @@ impl Channel {
         self.write(bytes).await
     }
 
-    /// Sends `bytes` before what waits: after [`flush`](Self::flush) nothing does.
+    /// Sends `bytes` ahead of any buffered output. Call [`flush`](Self::flush) first to keep the order.
     pub async fn write(&mut self, bytes: &[u8]) -> Result<(), Gone> {
         for piece in bytes.chunks(WRITE_BYTES) {
             if self.ends_at.is_some_and(|ends_at| now() >= ends_at + WRITE_WITHIN) {
@@ -216,8 +215,8 @@ impl Channel {
         Ok(())
     }
 
-    /// Takes TLS up, after everything was sent. Nobody is logged in any more. The machine drops what it has read in clear,
-    /// and this reads nothing ahead.
+    /// Flushes and starts TLS, which ends any log-in. The machine discards its cleartext input, and the channel never reads
+    /// ahead.
     pub async fn start_tls(&mut self) -> Result<(), Gone> {
         self.flush().await?;
         self.pass = None;
@@ -232,7 +231,7 @@ impl Channel {
     /// Sends what is left, and ends the connection.
     pub async fn close(&mut self) {
         if self.flush().await.is_ok() {
-            // The client has what there was; how long it takes to go away is not our matter.
+            // All output is sent, so a slow or failed close does not matter.
             let _ = timeout(self.pace.close_within, self.connection.close()).await;
         }
     }

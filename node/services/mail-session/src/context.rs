@@ -6,7 +6,7 @@ use auth::{Access, Authenticator};
 use net::refusals::Refusals;
 use node_base::settings::Settings;
 use tokio::sync::watch;
-/// What the sessions of all protocols need to log a client in.
+/// The authentication services and settings that all protocols share.
 pub struct SessionContext {
     /// Checks passwords and tokens.
     pub auth: Arc<Authenticator>,

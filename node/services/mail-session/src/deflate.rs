@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - A read gives no more than its caller asks for, however well the input is compressed.
-//! - Each write ends on a byte and leaves the stream open, so a new compressor can go on. A session that waits holds none.
+//! - Each write ends on a byte boundary and leaves the stream open, so a new compressor can continue it. An idle session holds
+//!   none.
 
 use std::io;
 
@@ -14,7 +15,7 @@ use tokio::task::yield_now;
 
 use super::limits::{DEFLATE_LEVEL, DEFLATE_PLAIN_BYTES_MAX};
 
-/// See the module.
+/// The compression state of one connection.
 pub struct Deflate {
     inflater: Decompress,
     /// What was read and is not inflated yet.
@@ -43,7 +44,7 @@ impl Deflate {
     ) -> io::Result<usize> {
         self.deflater = None;
         if !self.input.is_empty() {
-            // A few bytes can stand for many reads, none of which would wait.
+            // A few compressed bytes can fill many reads, none of which would yield.
             yield_now().await;
         }
         loop {
@@ -67,7 +68,7 @@ impl Deflate {
         }
     }
 
-    /// What to send for `bytes`, so that the client can read all of them at once.
+    /// Compresses and flushes `bytes`, so that the client can decode all of them at once.
     pub fn pack(&mut self, mut bytes: &[u8]) -> io::Result<Vec<u8>> {
         if self.deflater.is_none() && bytes.len() <= DEFLATE_PLAIN_BYTES_MAX {
             // A stored block (RFC 1951, section 3.2.4).
@@ -78,7 +79,7 @@ impl Deflate {
             .deflater
             .get_or_insert_with(|| Compress::new(Compression::new(DEFLATE_LEVEL), false));
         let mut packed = Vec::new();
-        // The flush is whole only if it leaves room.
+        // The flush is complete only if it leaves spare capacity.
         while !bytes.is_empty() || packed.len() == packed.capacity() {
             packed.reserve(bytes.len() + DEFLATE_PLAIN_BYTES_MAX);
             let taken = deflater.total_in();

@@ -1,16 +1,15 @@
-//! Every bound of SMTP and POP3 sessions that does not depend on the protocol, in one place, with the relations between
-//! them proved. The wire crates have those of each protocol. Bounds that IMAP sessions have in common with these get their
-//! value here, too; `imap::limits` shows them with the others of IMAP.
+//! The protocol-independent limits of SMTP and POP3 sessions, with compile-time checks of their relations. The wire crates have
+//! those of each protocol. Limits shared with IMAP are defined here too; `imap::limits` lists them with the other IMAP limits.
 
 use std::time::Duration;
 
-/// Bytes of replies that wait for more to go with them.
+/// Buffered reply bytes that trigger a write.
 pub const OUTPUT_BYTES: usize = 32 << 10;
-/// Room for replies that is kept from one to the next, in bytes; an idle connection holds no more.
+/// Capacity of the output buffer that is retained between replies, in bytes. An idle connection holds no more.
 pub const OUTPUT_KEEP_BYTES: usize = 1 << 10;
 /// Bytes of one write.
 pub const WRITE_BYTES: usize = 32 << 10;
-/// Time for one write: a client that takes less than 180 bytes a second holds resources for nothing.
+/// Timeout for one write: a client that takes less than 180 bytes a second only wastes resources.
 pub const WRITE_WITHIN: Duration = Duration::from_mins(3);
 /// Bytes of one read from a client that is quiet; an idle connection holds so many.
 pub const READ_BYTES_QUIET: usize = 1 << 10;
@@ -18,20 +17,20 @@ pub const READ_BYTES_QUIET: usize = 1 << 10;
 pub const READ_BYTES_BUSY: usize = 16 << 10;
 /// Time for a TLS handshake that begins within the session.
 pub const START_TLS_WITHIN: Duration = Duration::from_secs(30);
-/// Time for the end of a connection.
+/// Timeout for closing a connection.
 pub const CLOSE_WITHIN: Duration = Duration::from_secs(5);
-/// Time for one connection as a whole, however busy: whoever wants more connects again.
+/// Maximum lifetime of a connection, however busy. The client can then reconnect.
 pub const CONNECTION_WITHIN: Duration = Duration::from_hours(24);
 
 /// Bytes that POP3's TOP reads first. They hold the header and the first lines of nearly every message, and are one piece
 /// of it.
 pub const TOP_BYTES: u64 = 64 << 10;
-/// How long a POP3 session waits to give its maildrop's lock back; without an answer it runs out.
+/// Timeout for releasing a POP3 maildrop lock. If that fails, the lock expires.
 pub const RELEASE_WITHIN: Duration = Duration::from_secs(5);
 
-/// How hard a compressed connection tries, from 1 to 9. Higher levels take much more time and save little.
+/// Compression level, from 1 to 9. Higher levels take much more time and save little.
 pub const DEFLATE_LEVEL: u32 = 2;
-/// It sends up to so many bytes as they are, rather than set up a compressor of 300 KiB for them.
+/// Writes up to this size are sent uncompressed, to avoid setting up a compressor of 300 KiB.
 pub const DEFLATE_PLAIN_BYTES_MAX: usize = 256;
 
 const _: () = assert!(READ_BYTES_QUIET < READ_BYTES_BUSY && OUTPUT_KEEP_BYTES < OUTPUT_BYTES);

@@ -1,6 +1,6 @@
-//! Passwords: over which connections they are taken, and whom they let in.
+//! Password log-in, and the connections on which it is allowed.
 //!
-//! Invariant: nobody logs in to act for somebody else.
+//! Invariant: a user cannot log in to act as another user.
 
 use std::net::IpAddr;
 
@@ -12,14 +12,13 @@ use net::connection::Connection;
 
 use crate::SessionContext;
 
-/// Whether a client may send a password over this connection now, nobody being able to read along or the operator having
-/// named its network (DESIGN D22).
+/// Whether a client may send a password now: the connection is secure, or the operator has allowed its network (DESIGN D22).
 pub fn takes_passwords(connection: &Connection, context: &SessionContext) -> bool {
     let from = &context.settings.plaintext_passwords_from;
     connection.is_secure() || from.contains(connection.peer().ip())
 }
 
-/// What a connection has of TLS when it begins.
+/// The initial TLS state of a connection.
 pub fn tls_of(connection: &Connection) -> Tls {
     match (connection.is_secure(), connection.can_start_tls()) {
         (true, _) => Tls::Active,
@@ -46,12 +45,12 @@ pub const IMAP: &str = "imap";
 #[derive(Clone, Copy)]
 pub struct Applicant<'a> {
     pub context: &'a SessionContext,
-    /// What the log and the list of sessions call it.
+    /// The protocol's name in the log and in the list of sessions.
     pub protocol: &'static str,
     pub connection: &'a Connection,
 }
 
-/// Who has logged in. The session goes on as long as the pass is good.
+/// A logged-in user. The session continues while the pass is valid.
 pub type Admitted = (LoggedIn, Pass);
 
 impl Applicant<'_> {
@@ -70,8 +69,8 @@ impl Applicant<'_> {
         self.admit(authcid, user.and_then(|user| acting_as(authzid, authcid, user)))
     }
 
-    /// Ends every log-in: gives the pass if the account may have another connection, and logs a refusal. `name` is what the client
-    /// has called itself.
+    /// The last step of every log-in. Issues a pass if the account may have another connection, and logs a refusal. `name` is the
+    /// name that the client sent.
     pub fn admit(self, name: &str, user: Result<LoggedIn, LoginError>) -> Result<Admitted, LoginError> {
         let (context, peer) = (self.context, self.peer());
         let user = user.inspect_err(|error| report_denial(&context.refusals, self.protocol, peer, name, error))?;

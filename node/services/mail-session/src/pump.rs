@@ -1,16 +1,15 @@
-//! The loop of sessions whose machine asks questions (SMTP, POP3): sends what it says, gives it what the client sends, and
-//! returns with its next event.
+//! The I/O loop of SMTP and POP3 sessions: sends the machine's output, feeds it the client's input, and returns its next event.
 //!
-//! IMAP has a loop of its own over the same [`Channel`]: its machine asks nothing, its replies are written by the session,
-//! and in IDLE it waits for news of a mailbox besides.
+//! IMAP has its own loop over the same [`Channel`]: its machine does not wait for answers, the session writes the replies, and
+//! IDLE also waits for mailbox updates.
 //!
 //! Invariants
-//! - Nothing is read while a reply waits to be sent, so what arrives after a reply was written after it could be seen.
-//! - At most [`OUTPUT_BYTES`] of replies and one piece of a message wait here; a client that does not take them in time
-//!   is gone.
-//! - What was read in clear and not understood yet is dropped before TLS.
+//! - Nothing is read while a reply is buffered, so input that follows a reply is read only after that reply was sent.
+//! - At most [`OUTPUT_BYTES`] of replies and one piece of a message are buffered. A client that does not read them in time is
+//!   disconnected.
+//! - Unparsed cleartext input is discarded before TLS.
 //!
-//! Must not know: what is said.
+//! Must not know: the protocol's messages.
 
 use std::time::Instant;
 
@@ -42,16 +41,16 @@ impl From<Gone> for End {
 
 impl From<WrongAnswer> for End {
     fn from(error: WrongAnswer) -> Self {
-        tracing::error!(%error, "a session answered what was not asked");
+        tracing::error!(%error, "a session gave its state machine an unexpected answer");
         Self
     }
 }
 
-/// See the module.
+/// Drives a wire machine over a [`Channel`].
 pub struct Pump<M> {
     pub channel: Channel,
     pub machine: M,
-    /// When the session times out, whatever the client says until then.
+    /// When the session times out, regardless of client activity.
     pub due: Option<Instant>,
 }
 
@@ -66,7 +65,7 @@ impl<M: Machine> Pump<M> {
         }
     }
 
-    /// What the machine tells or asks next; sends and reads until there is something. Not cancel safe.
+    /// Sends and reads until the machine has an event, and returns it. Not cancel safe.
     pub async fn next(&mut self) -> Result<M::Event, Gone> {
         loop {
             let event = self.machine.next_event();
@@ -76,7 +75,7 @@ impl<M: Machine> Pump<M> {
                 return Ok(event);
             }
             if !said.is_empty() || !self.channel.out.is_empty() {
-                // It may have paused for want of room, and have more to say before the client has.
+                // The machine may have paused on a full output buffer, and have more output without new input.
                 self.flush().await?;
             } else {
                 self.listen().await?;
@@ -91,18 +90,18 @@ impl<M: Machine> Pump<M> {
         self.channel.send(&output).await
     }
 
-    /// Sends everything that the machine has to say. Not cancel safe.
+    /// Sends all output of the machine. Not cancel safe.
     pub async fn flush(&mut self) -> Result<(), Gone> {
         self.buffer_output().await?;
         self.channel.flush().await
     }
 
-    /// Waits for the client, for its time to be over, or for the session to be ended.
+    /// Waits for input, a timeout, or a signal to end the session.
     async fn listen(&mut self) -> Result<(), Gone> {
         let room = self.machine.room();
         if room == 0 {
-            // The session left a question open. It must not wait for ever.
-            tracing::error!("a session waits for a client that waits for the session");
+            // The session left an event unanswered. Waiting would deadlock.
+            tracing::error!("a session left an event unanswered, closing the connection");
             return Err(Gone);
         }
         let (since, ends_at) = (now(), self.due.into_iter().chain(self.channel.ends_at).min());
@@ -128,14 +127,14 @@ impl<M: Machine> Pump<M> {
         Ok(())
     }
 
-    /// Takes TLS up, after the machine was told that it can be.
+    /// Starts TLS, after the session has accepted the request at the machine.
     pub async fn start_tls(&mut self) -> Result<(), End> {
         self.flush().await?;
         self.channel.start_tls().await?;
         Ok(self.machine.tls_started(now())?)
     }
 
-    /// Sends what there is left to say, and ends the connection.
+    /// Sends the remaining output, and closes the connection.
     pub async fn close(mut self) {
         if self.flush().await.is_ok() {
             self.channel.close().await;

@@ -34,10 +34,10 @@ const LOGIN: &str = "LOGIN";
 const SCRAM: &str = "SCRAM-SHA-256";
 const SCRAM_PLUS: &str = "SCRAM-SHA-256-PLUS";
 
-/// In such an order that every offer is one piece of it. Clients choose by their own order.
+/// Ordered so that every offer is a contiguous slice. Clients choose by their own preference.
 const MECHANISMS: &[&str] = &[OAUTHBEARER, XOAUTH2, PLAIN, LOGIN, SCRAM, SCRAM_PLUS];
 
-/// An exchange that waits for a response. Boxed, so that sessions keep no room for it.
+/// An exchange that waits for a response. Boxed to keep sessions small.
 pub struct Exchange(Box<Awaited>);
 
 /// What the client sends next.
@@ -59,7 +59,7 @@ enum Awaited {
     Refusal(LoginError),
 }
 
-/// What a step of the client leads to.
+/// The result of one client step.
 pub enum Outcome {
     /// The exchange goes on with this challenge.
     Challenge(Vec<u8>, Exchange),
@@ -116,7 +116,7 @@ impl Applicant<'_> {
             (SaslStep::Response(response), Some(Exchange(awaited))) => (*awaited, response),
             (SaslStep::Response(_), None) => return Outcome::Malformed(SaslError::Over),
         };
-        // Boxed, so that a session does not hold this room for as long as it lives.
+        // Boxed to keep the session's future small.
         let outcome = Box::pin(self.take(awaited, &response.0)).await;
         outcome.unwrap_or_else(Outcome::Malformed)
     }
@@ -142,7 +142,7 @@ impl Applicant<'_> {
         })
     }
 
-    /// Ends an exchange whose proof nobody has looked at.
+    /// Fails an exchange before its proof was checked.
     fn refuse(self, name: &str, error: LoginError) -> Outcome {
         Outcome::Ended(self.admit(name, counted(Err(error))))
     }
@@ -152,7 +152,7 @@ impl Applicant<'_> {
         let binding = match (&first.header.binding, is_plus) {
             (Binding::Used(kind), true) => self.connection.bindings().and_then(|bindings| bindings.data(kind)),
             (Binding::Unsupported, false) => Some(Vec::new()),
-            // If it is offered, somebody has taken it out of the list that the client saw.
+            // If binding is offered, an attacker has removed it from the list that the client saw.
             (Binding::NotOffered, false) => (!self.can_bind()).then(Vec::new),
             _ => None,
         };

@@ -11,7 +11,7 @@ use replication::{Replicator, TokioTypes};
 use crate::{OtherNode, TestNode, TestServices, node_with_accounts};
 pub use replication::testing::Fault;
 
-/// See the module.
+/// A test node with fault injection.
 pub struct FaultyNode {
     /// Sessions with the services of this node meet no faults.
     pub node: TestNode,

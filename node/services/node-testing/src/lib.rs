@@ -62,7 +62,7 @@ pub struct TestServices {
     pub budgets: Arc<Budgets>,
     /// What the sessions of all protocols share.
     pub session: Arc<SessionContext>,
-    /// What delivers and queues mail.
+    /// Delivers and queues mail.
     pub delivery: Arc<DeliveryContext>,
 }
 

@@ -18,7 +18,7 @@ use tokio_rustls::client::TlsStream;
 
 /// Bytes that a stream holds between the two ends: less than a message, so that nobody can send ahead of the other.
 const STREAM_BYTES: usize = 4 << 10;
-/// Time for one line to come.
+/// Timeout for one line.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// The name in the certificate.
 const HOST: &str = "mail.demo.test";
@@ -66,7 +66,7 @@ impl TestTls {
         Self { server, client }
     }
 
-    /// Takes TLS up at the client's end.
+    /// Starts TLS at the client's end.
     pub async fn shake(&self, stream: Box<dyn Stream>) -> Box<dyn Stream> {
         Box::new(self.connect(stream).await)
     }
@@ -93,7 +93,7 @@ impl Client {
         Self { stream }
     }
 
-    /// Takes TLS up, after the session has said that it does.
+    /// Starts TLS, after the session has agreed to it.
     pub async fn start_tls(self, tls: &TestTls) -> Self {
         assert!(self.stream.buffer().is_empty(), "nothing is said before TLS");
         let stream = BufReader::new(tls.shake(self.stream.into_inner()).await);

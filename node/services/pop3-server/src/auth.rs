@@ -1,4 +1,4 @@
-//! USER and PASS, AUTH (RFC 1939 7, RFC 5034): who logs in gets the maildrop, if nobody else has it.
+//! USER and PASS, AUTH (RFC 1939 7, RFC 5034). A log-in locks the maildrop, unless another session holds it.
 
 use auth::{LoginError, Pass};
 use mail_model::PlainCredentials;
@@ -71,7 +71,7 @@ impl Session {
         match list(&locked) {
             Ok(listed) => Ok((locked, listed, pass)),
             Err(error) => {
-                tracing::error!(account = %locked.account.id(), %error, "a maildrop cannot be listed");
+                tracing::error!(account = %locked.account.id(), %error, "failed to list a maildrop");
                 locked.release().await;
                 Err(Refusal::Temporary)
             }
@@ -83,7 +83,7 @@ fn refusal(error: &StoreError) -> Refusal {
     match error.rejection() {
         Some(Rejection::MaildropInUse) => Refusal::InUse,
         _ => {
-            tracing::debug!(%error, "a maildrop cannot be opened");
+            tracing::debug!(%error, "failed to open a maildrop");
             Refusal::Temporary
         }
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use mail_session::SessionContext;
 use mailstore::Mailstore;
-/// What the POP3 sessions of a node share.
+/// The services that POP3 sessions use.
 pub struct Pop3Context {
     /// What the sessions of all protocols share.
     pub session: Arc<SessionContext>,

@@ -2,11 +2,11 @@
 //! mail store.
 //!
 //! Invariants
-//! - One session in the cluster has a maildrop at a time; it gives the lock back before it says good-bye.
-//! - QUIT deletes what DELE marked in one command, and `+OK` follows its commit alone (DESIGN P1). Nothing else deletes;
-//!   where it is uncertain whether it happened, the connection ends without a word (DESIGN P6).
-//! - A message that breaks off is never ended as if it were whole.
-//! - Of a message that goes out a few pieces are in memory, whatever its size.
+//! - Only one session in the cluster holds a maildrop at a time. It releases the lock before its final reply.
+//! - QUIT deletes the messages that DELE marked in one command, and `+OK` is sent only after the commit (DESIGN P1). Nothing else
+//!   deletes. If the outcome is uncertain, the connection closes without a reply (DESIGN P6).
+//! - A truncated message is never terminated as if it were complete.
+//! - Messages are streamed: only a few pieces are in memory, whatever the size.
 //!
 //! Must not know: the grammar of commands, consensus, databases.
 
@@ -27,7 +27,7 @@ use session::Session;
 
 pub use self::context::Pop3Context;
 
-/// Speaks POP3 with one client until it leaves, breaks off, stays silent for too long, or the node stops.
+/// Serves POP3 to one client until it quits, disconnects or times out, or the node stops.
 pub async fn serve(connection: Connection, context: Arc<Pop3Context>) {
     Session::new(connection, context).run().await;
 }

@@ -1,7 +1,6 @@
-//! The maildrop of a session, with its lock kept (RFC 1939 8; DESIGN M9), however long the client takes for whatever it
-//! does.
+//! Holds the lock on a session's maildrop (RFC 1939 8; DESIGN M9), however slow the client is.
 //!
-//! Invariant: the lock is renewed by a task that ends with this value, so that it runs out when the session does.
+//! Invariant: the task that renews the lock ends with this value, so the lock expires after the session ends.
 
 use std::sync::Arc;
 
@@ -12,7 +11,7 @@ use mailstore::{Account, Rejection, StoreError};
 use tokio::task::JoinHandle;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 
-/// See the module.
+/// A maildrop whose lock is renewed in the background.
 pub(super) struct LockedMaildrop {
     pub(super) account: Account,
     maildrop: Arc<Maildrop>,
@@ -43,17 +42,17 @@ impl LockedMaildrop {
         })
     }
 
-    /// What is in it.
+    /// The maildrop's contents.
     pub(super) fn maildrop(&self) -> &Maildrop {
         &self.maildrop
     }
 
-    /// Whether the lock ran out before it could be renewed, and another session has or had it.
+    /// Whether the lock expired before it was renewed, and another session has taken it.
     pub(super) fn is_lost(&self) -> bool {
         self.renewal.0.is_finished()
     }
 
-    /// Stops renewing; what is left is the maildrop alone.
+    /// Stops renewing the lock, and returns the maildrop.
     pub(super) async fn settle(self) -> Option<Maildrop> {
         let mut renewal = self.renewal;
         renewal.0.abort();
@@ -62,20 +61,20 @@ impl LockedMaildrop {
         Arc::into_inner(self.maildrop)
     }
 
-    /// Gives the lock back.
+    /// Releases the lock.
     pub(super) async fn release(self) {
         let Some(maildrop) = self.settle().await else {
             return;
         };
         match timeout(RELEASE_WITHIN, maildrop.release()).await {
             Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::debug!(%error, "a maildrop lock is left to run out"),
-            Err(_) => tracing::debug!("a maildrop lock is left to run out"),
+            Ok(Err(error)) => tracing::debug!(%error, "failed to release a maildrop lock, it will expire"),
+            Err(_) => tracing::debug!("timed out releasing a maildrop lock, it will expire"),
         }
     }
 }
 
-/// Renews until the lock is lost. What a group does not take now, it may take the next time.
+/// Renews the lock until it is lost. A failed renewal is retried at the next tick.
 async fn renew(maildrop: Arc<Maildrop>) {
     let mut turns = interval(MAILDROP_RENEW);
     turns.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -15,13 +15,13 @@ impl Session {
             .iter()
             .filter_map(|index| Some(items.get(*index)?.uid))
             .collect();
-        // Without a renewal that could overtake it.
+        // Stop the renewals first, so that none can overtake the QUIT.
         let maildrop = locked.settle().await.ok_or(End)?;
         match maildrop.quit(&uids).await {
             Ok(()) => self.acknowledge(uids.len()),
             Err(error) => {
                 tracing::warn!(%error, "POP3 messages were not deleted");
-                // Of more than one entry the first may have been committed, and an answer that cannot be read is none.
+                // With several entries, the first may have been committed. An unreadable answer leaves the outcome unknown.
                 let is_told = matches!(error.class(), ErrorClass::User | ErrorClass::Temporary);
                 let is_nothing_done = is_told && uids.len() <= MESSAGES_PER_COPY;
                 if is_nothing_done {
@@ -33,8 +33,7 @@ impl Session {
         }
     }
 
-    /// Says that the messages are deleted. The only place where that is said, after the group has committed and applied
-    /// it (DESIGN P1).
+    /// Acknowledges the deletion. No other function does, and it runs after the group has committed and applied it (DESIGN P1).
     fn acknowledge(&mut self, count: usize) -> Result<(), End> {
         metrics::counter!("holdfast_pop3_deleted_total").increment(count as u64);
         Ok(self.pump.machine.committed()?)

@@ -24,7 +24,7 @@ impl Session {
                 Ok(Some(bytes)) => bytes,
                 Ok(None) => break,
                 Err(error) => {
-                    tracing::warn!(%error, "a message broke off on its way to a POP3 client");
+                    tracing::warn!(%error, "failed to read a message while sending it to a POP3 client");
                     self.pump.machine.hang_up();
                     return Ok(());
                 }

@@ -1,4 +1,4 @@
-//! The session itself: what it knows of its client, and which file answers which event.
+//! The state of a POP3 session, and the dispatch of its events.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use super::lock::LockedMaildrop;
 use crate::Pop3Context;
 pub(super) use mail_session::pump::End;
 
-/// See the module.
+/// The state of one POP3 connection.
 pub(super) struct Session {
     pub(super) pump: Pump<Server>,
     pub(super) context: Arc<Pop3Context>,
@@ -39,7 +39,7 @@ impl Session {
         }
     }
 
-    /// Goes on until somebody ends it.
+    /// Runs the session until it ends.
     pub(super) async fn run(mut self) {
         self.offer_mechanisms();
         while let Ok(event) = self.pump.next().await {
@@ -47,7 +47,7 @@ impl Session {
                 break;
             }
         }
-        // Before the good-bye: a client that has read it may come back at once.
+        // Release before the final reply: the client may reconnect as soon as it has read it.
         if let Some(maildrop) = self.maildrop.take() {
             maildrop.release().await;
         }
@@ -73,7 +73,7 @@ impl Session {
         }
     }
 
-    /// Whether another session may have the maildrop by now: this one is of no more use.
+    /// Whether another session may hold the maildrop by now. If so, this session must end.
     fn has_lost_lock(&self) -> bool {
         self.maildrop.as_ref().is_none_or(LockedMaildrop::is_lost)
     }

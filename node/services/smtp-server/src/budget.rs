@@ -8,15 +8,15 @@ use smtp_wire::{Profile, Reply, replies};
 use super::session::Session;
 use super::words;
 
-/// What the budgets say of the message of the open transaction.
+/// The budget state of the current transaction's message.
 #[derive(Default)]
 pub(super) enum Charge {
     /// No message has begun.
     #[default]
     None,
-    /// The message arrives.
+    /// The message is being received.
     Open(Box<Upload>),
-    /// The transaction is given up. All its further steps get the reply for this limit.
+    /// The transaction is aborted. All its further steps get the reply for this limit.
     Deferred(Reached),
 }
 
@@ -40,7 +40,7 @@ fn reply(limit: Reached) -> Reply {
 }
 
 impl Session {
-    /// Who is charged. Only hosts that the operator named can speak LMTP.
+    /// The client to charge. Only hosts that the operator named can speak LMTP.
     pub(super) fn client(&self) -> Client {
         match (&self.user, self.profile) {
             (Some(user), _) => Client::Account(user.account),
@@ -52,7 +52,7 @@ impl Session {
         }
     }
 
-    /// A message begins.
+    /// Starts charging a message.
     pub(super) fn charge_start(&mut self) {
         if !matches!(self.charge, Charge::None) {
             return;
@@ -65,7 +65,7 @@ impl Session {
         }
     }
 
-    /// The message has taken so many more bytes.
+    /// Charges `bytes` more of the message.
     pub(super) fn charge_chunk(&mut self, bytes: usize) {
         let client = self.client();
         let (Charge::Open(upload), Some(message)) = (&mut self.charge, &self.message) else {
@@ -78,7 +78,7 @@ impl Session {
         }
     }
 
-    /// The node ends the connection. Reports a message whose time is over.
+    /// Reports an upload timeout, if there was one, when the node closes the connection.
     pub(super) fn charge_end(&mut self) {
         if self.charge.deadline().is_some_and(|deadline| deadline <= now()) {
             let client = self.pump.channel.connection.peer().ip();

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use delivery::DeliveryContext;
 use mail_session::SessionContext;
 use net::budget::Budgets;
-/// What the SMTP and LMTP sessions of a node share.
+/// The services that SMTP and LMTP sessions use.
 pub struct SmtpContext {
     /// What the sessions of all protocols share.
     pub session: Arc<SessionContext>,
-    /// What delivers and queues mail.
+    /// Delivers and queues mail.
     pub delivery: Arc<DeliveryContext>,
     /// What one network or account may use.
     pub budgets: Arc<Budgets>,

@@ -1,9 +1,9 @@
-//! DATA and BDAT (RFC 5321 4.1.1.4, RFC 3030): the message on its way in, and the answer when it is whole.
+//! DATA and BDAT (RFC 5321 4.1.1.4, RFC 3030): receives a message and replies at its end.
 //!
 //! Invariants
-//! - A message that fails on its way is still taken to its end, since the client listens only then.
-//! - What the client was told to be delivered is closed once it has heard so, and what has no Message-ID with our reply; all else
-//!   stays open, and is found again when the client sends it again (DESIGN M14).
+//! - A message that fails midway is still read to its end, because the client reads a reply only then.
+//! - An acknowledged delivery is closed once the client has seen the reply. One without a Message-ID is closed when the reply is
+//!   sent. All others stay open, so that a retry of the message is recognized (DESIGN M14).
 
 use bytes::Bytes;
 use delivery::Answer;
@@ -31,7 +31,7 @@ impl Session {
         }
     }
 
-    /// The machine answers for every recipient, once the rest of the message is swallowed.
+    /// The machine replies for every recipient, after it has discarded the rest of the message.
     pub(super) fn data_refused(&mut self, fault: Fault) {
         self.charge = Charge::None;
         if let Some(transaction) = self.transaction.take() {
@@ -46,7 +46,7 @@ impl Session {
             while self.pump.machine.conclude(&reply)? > 0 {}
             return Ok(());
         }
-        // Replies to what the client sent ahead do not wait for this one.
+        // Replies to pipelined commands do not wait for the delivery.
         self.pump.flush().await?;
         let (transaction, message) = self.transaction.take().zip(self.message.take()).ok_or(End)?;
         let delivered = transaction.deliver(message, facts.bytes).await;
@@ -55,7 +55,8 @@ impl Session {
         if delivered.has_message_id {
             self.unheard.push(open);
         } else {
-            // Machines say the same thing again, and hang up without a word: the reply alone has to tell two such messages apart.
+            // Automated senders repeat identical messages and disconnect without QUIT. Only the reply can separate two such
+            // messages.
             let has_left = self.pump.flush().await;
             open.close();
             has_left?;

@@ -1,8 +1,8 @@
 //! SMTP, LMTP and submission sessions (RFC 5321, RFC 2033, RFC 6409): one task per connection joins the wire machine to
 //! [deliveries](delivery). One file per command; `words` has the replies.
 //!
-//! Invariant: one function acknowledges a message, [`Session::acknowledge`], after the groups of its recipients have committed
-//! and applied it (DESIGN P1). What is uncertain is 451 (DESIGN P6).
+//! Invariant: only [`Session::acknowledge`] acknowledges a message, after the groups of its recipients have committed and applied
+//! it (DESIGN P1). An uncertain outcome gets 451 (DESIGN P6).
 //!
 //! Must not know: the grammar of commands, where mail goes and why, consensus, databases. Who may connect is decided by the
 //! listener.
@@ -27,8 +27,7 @@ use smtp_wire::Profile;
 
 pub use self::context::SmtpContext;
 
-/// Speaks SMTP, LMTP or submission with one client until it leaves, breaks off, stays silent for too long, or the node
-/// stops.
+/// Serves SMTP, LMTP or submission to one client until it quits, disconnects or times out, or the node stops.
 pub async fn serve(connection: Connection, context: Arc<SmtpContext>, profile: Profile) {
     Session::new(connection, context, profile).run().await;
 }

@@ -32,7 +32,7 @@ impl Session {
         Ok(self.pump.machine.accept()?)
     }
 
-    /// Who has logged in sends under addresses of their own.
+    /// A logged-in user may send only from their own addresses.
     async fn check_sender(&self, sender: &ReversePath) -> Result<(), Refusal> {
         let peer = self.pump.channel.connection.peer().ip();
         match (self.profile, &self.user) {
@@ -44,7 +44,7 @@ impl Session {
         }
     }
 
-    /// The client, if it may send anywhere. LMTP is for last deliveries.
+    /// The client, if it may relay. LMTP is only for final delivery.
     pub(super) fn relayer(&self) -> Option<Relayer> {
         match (self.profile, &self.user) {
             (Profile::Submission, Some(user)) => Some(Relayer::Account(user.account, user.group)),

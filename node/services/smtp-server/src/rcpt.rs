@@ -25,10 +25,10 @@ impl Session {
         Ok(())
     }
 
-    /// Slows a network that guesses addresses, and with it the questions to the leader of the system group.
+    /// Delays a network that guesses addresses, which also limits the queries to the leader of the system group.
     ///
-    /// The pause follows the reply, so that no refusal is out of date when it is sent (DESIGN D16). A client that hangs up
-    /// gains nothing: its connection counts until the pause is over.
+    /// The delay follows the reply, so that no refusal is stale when it is sent (DESIGN D16). Disconnecting does not help the
+    /// client: its connection counts until the delay is over.
     async fn slow_down(&mut self) -> Result<(), End> {
         let pause = self.context.budgets.senders.count_refused(self.client());
         if pause.is_zero() {

@@ -1,4 +1,4 @@
-//! The session itself: what it knows of its client, and which file answers which event.
+//! The state of an SMTP session, and the dispatch of its events.
 
 use std::sync::Arc;
 
@@ -26,22 +26,22 @@ const _: () = assert!(
 const _: () = assert!(ACCOUNTS_MAX >= RECIPIENTS_MAX);
 const _: () = assert!(HELLO_BYTES_MAX <= mail_message::limits::TRACE_NAME_BYTES_MAX);
 
-/// See the module.
+/// The state of one SMTP, LMTP or submission connection.
 pub(super) struct Session {
     pub(super) pump: Pump<Server>,
     pub(super) context: Arc<SmtpContext>,
     pub(super) profile: Profile,
     /// AUTH, between its lines.
     pub(super) exchange: Option<Exchange>,
-    /// Who has logged in.
+    /// The logged-in user.
     pub(super) user: Option<LoggedIn>,
     /// From an accepted MAIL to the end of its message.
     pub(super) transaction: Option<Transaction>,
-    /// What its message takes of the budgets.
+    /// The budget charge of its message.
     pub(super) charge: Charge,
-    /// What has come of its message.
+    /// The part of its message received so far.
     pub(super) message: Option<Message>,
-    /// What the client was told to be delivered, until it shows that it has heard so (DESIGN M14).
+    /// Acknowledged deliveries, until the client shows that it has seen the reply (DESIGN M14).
     pub(super) unheard: Vec<OpenDeliveries>,
     /// The client was still waiting when the last of these replies was ready. A proxy acknowledges a reply also for a client that
     /// has left.
@@ -56,7 +56,7 @@ impl Session {
             message_bytes_max: context.session.settings.message_bytes_max,
             tls: tls_of(&connection),
             auth: match profile {
-                // A log-in would lead nowhere.
+                // Logging in would grant nothing.
                 Profile::Smtp | Profile::Lmtp => AuthPolicy::Hidden,
                 Profile::Submission => auth_policy(&connection, &context.session),
             },
@@ -76,7 +76,7 @@ impl Session {
         }
     }
 
-    /// Goes on until somebody ends it.
+    /// Runs the session until it ends.
     pub(super) async fn run(mut self) {
         self.offer_mechanisms();
         self.offer_dsn().await;
@@ -87,7 +87,7 @@ impl Session {
             }
             self.pump.due = self.charge.deadline();
         }
-        // The client's last words may have led to no event.
+        // The client's last input may have caused no event.
         self.close_heard();
         self.reset();
         if self.has_left_after_reply().await {
@@ -96,8 +96,8 @@ impl Session {
         self.pump.close().await;
     }
 
-    /// Offers DSN to clients that may send anywhere. A notice for a stranger could go to a forged sender, and strangers' own servers
-    /// confirm what they have handed over.
+    /// Offers DSN only to clients that may relay. A DSN for any other client could go to a forged sender, and that client's own
+    /// server confirms the handover.
     async fn offer_dsn(&mut self) {
         let DeliveryContext { way_out, directory, .. } = &*self.context.delivery;
         let may_relay = self.profile == Profile::Submission || self.relayer().is_some();
@@ -137,7 +137,7 @@ impl Session {
             Event::Closed(reason) => {
                 tracing::debug!(?reason, "SMTP connection closed");
                 self.charge_end();
-                // A time-out, or another end on our part, says nothing of what the client has heard.
+                // After a timeout or another close by the server, it is unknown whether the client saw the reply.
                 self.was_waiting = false;
                 Err(End)
             }
@@ -155,14 +155,15 @@ impl Session {
         Ok(())
     }
 
-    /// Once the client goes on after our `250`, the same message is another one (DESIGN M14).
+    /// Once the client continues after our `250`, an identical message counts as a new one (DESIGN M14).
     fn close_heard(&mut self) {
         if !self.pump.machine.is_final_reply_unseen() {
             self.unheard.drain(..).for_each(OpenDeliveries::close);
         }
     }
 
-    /// Whether the client ends the connection in order after it has received our `250`. That counts as heard (DESIGN M14).
+    /// Whether the client closes the connection cleanly after it has received our `250`. The reply then counts as seen (DESIGN
+    /// M14).
     async fn has_left_after_reply(&mut self) -> bool {
         !self.unheard.is_empty()
             && self.was_waiting
@@ -170,7 +171,7 @@ impl Session {
             && self.pump.channel.connection.ends_in_order().await
     }
 
-    /// Gives the transaction up.
+    /// Aborts the transaction.
     fn reset(&mut self) {
         self.transaction = None;
         self.charge = Charge::None;

@@ -1,11 +1,11 @@
-//! What SMTP and LMTP say of a delivery: one reply for each refusal and each answer.
+//! Maps refusals and delivery results to SMTP and LMTP replies.
 
 use delivery::log::LoggedOutcome;
 use delivery::{Answer, Refusal};
 use screening::Ground;
 use smtp_wire::{Reply, replies};
 
-/// The reply to a sender or a recipient who is refused, and to a message that is.
+/// The reply for a refused sender, recipient or message.
 pub(super) fn refusal(refusal: Refusal) -> Reply {
     match refusal {
         Refusal::SenderNotOwned => replies::sender_not_owned(),
@@ -43,7 +43,7 @@ pub(super) fn answer(answer: &Answer) -> Reply {
     }
 }
 
-/// What the delivery log keeps of a reply that refuses.
+/// The delivery log's record of a refusal.
 pub(super) fn logged(reply: &Reply) -> LoggedOutcome {
     let (code, enhanced, text) = (reply.code(), reply.enhanced(), reply.text());
     if reply.is_permanent() {

@@ -1,4 +1,4 @@
-//! Who holds a pass, for an administrator who lists or ends sessions. A pass that has ended does not count.
+//! Lets an administrator list and end sessions. Revoked passes are ignored.
 
 use std::net::IpAddr;
 use std::ops::Bound;

@@ -15,7 +15,7 @@ use crate::limits::ISSUER_DOCUMENT_BYTES_MAX;
 /// A key that signs tokens.
 pub(super) struct Key {
     id: Option<String>,
-    /// The only one that it is for, if the issuer says so.
+    /// The only algorithm allowed with this key, if the issuer names one.
     algorithm: Option<KeyAlgorithm>,
     pub(super) public: DecodingKey,
 }
@@ -33,7 +33,7 @@ impl Key {
         })
     }
 
-    /// Whether a token with this header can be one of this key.
+    /// Whether this key can have signed a token with this header.
     pub(super) fn fits(&self, header: &Header) -> bool {
         (header.kid.is_none() || self.id.is_none() || header.kid == self.id)
             && self.public.family() == header.alg.family()
@@ -53,7 +53,7 @@ struct KeySet {
     keys: Vec<Value>,
 }
 
-/// The keys that the source has now; one at least.
+/// Fetches the source's current keys. Returns at least one.
 pub(super) async fn fetch(config: &OauthConfig) -> anyhow::Result<Vec<Key>> {
     let set: KeySet = match &config.keys {
         KeySource::File(file) => {

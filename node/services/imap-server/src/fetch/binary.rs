@@ -124,7 +124,7 @@ fn part_of(section: &Section, structure: Option<&Structure>, octets: &Octets) ->
     })
 }
 
-/// The decoded octets in a range: how many, whether NUL is among them, and themselves unless they are many.
+/// The decoded octets in a range: their count, whether they contain NUL, and the octets themselves if there are few.
 struct Counted {
     len: u64,
     has_nul: bool,

@@ -14,7 +14,7 @@ use tokio::task::yield_now;
 use super::super::limits::{BINARY_CHECKPOINT_BYTES, BINARY_STEP_BYTES};
 use super::octets::{Chunks, Octets};
 
-/// Names the encoded bytes of a part. A body never changes.
+/// Identifies the encoded bytes of a part. Bodies are immutable.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Part {
     pub(super) body: LogIndex,
@@ -32,12 +32,12 @@ struct Checkpoint {
     reader: TransferReader,
 }
 
-/// Those of one part, ascending. Boxed, so that other sessions need no room for them.
+/// The checkpoints of one part, ascending. Boxed to keep other sessions small.
 #[derive(Default)]
 pub(in super::super) struct Checkpoints(Option<Box<(Part, Vec<Checkpoint>)>>);
 
 impl Checkpoints {
-    /// Forgets those of another part.
+    /// Returns the checkpoints of `part`, and discards those of any other part.
     fn of(&mut self, part: &Part) -> &mut Vec<Checkpoint> {
         self.0.take_if(|known| known.0 != *part);
         &mut self.0.get_or_insert_with(|| Box::new((part.clone(), Vec::new()))).1

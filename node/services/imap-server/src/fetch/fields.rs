@@ -1,7 +1,7 @@
-//! A FETCH whose only section is HEADER.FIELDS or HEADER.FIELDS.NOT: mail programs list a mailbox with it.
+//! A FETCH whose only section is HEADER.FIELDS or HEADER.FIELDS.NOT. Mail clients use it to list a mailbox.
 //!
-//! The node keeps what such a section gave. The next FETCH of the same fields reads rows and no bodies. The rows still decide
-//! whether a message is there.
+//! The node caches these sections, so the next FETCH of the same fields reads rows and no bodies. The rows still decide whether a
+//! message exists.
 
 use imap_wire::command::{FetchItem, SectionText};
 use mailstore::front::{FieldList, MailboxView};
@@ -11,7 +11,7 @@ use super::super::limits::FIELDS_READ_MESSAGES_MIN;
 use super::Answers;
 use super::message::Needs;
 
-/// Where the fields are kept, if `items` are those of such a FETCH.
+/// The cache for the fields, if `items` form such a FETCH.
 pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) -> Option<FieldList> {
     let mut sections = items.iter().filter_map(|item| match item {
         FetchItem::Section(item) => Some(&item.section),
@@ -46,7 +46,7 @@ fn needs_beside_sections(items: &[FetchItem]) -> Needs {
 }
 
 impl Answers<'_> {
-    /// Answers runs of messages: from `list` where it has them, else from their bodies, which fills it.
+    /// Answers runs of messages from `list`. On a cache miss, reads the bodies and fills `list`.
     pub(super) async fn write_fields(&mut self, mut positions: &[usize], list: &FieldList) -> Result<(), Failure> {
         let needs = needs_beside_sections(self.items);
         let view = &self.selected.view;

@@ -1,10 +1,10 @@
-//! The answer about one message.
+//! The FETCH response for one message.
 //!
 //! Invariants
-//! - An answer about an unreadable message is taken back. If a part of it has left already, it ends in order without the items that
-//!   cannot be read.
-//! - Only a read that fails inside a literal, after it has succeeded a moment before, ends the connection: nothing else would tell
-//!   the client that the literal is cut short.
+//! - The response for an unreadable message is discarded. If part of it was already sent, it is completed without the unreadable
+//!   items.
+//! - The connection is closed only if a read fails inside a literal, after it succeeded just before. There is no other way to
+//!   signal a truncated literal.
 
 use bytes::BytesMut;
 use imap_wire::command::{FetchItem, SectionForm, SectionText};
@@ -24,18 +24,18 @@ use super::octets::Octets;
 use super::section::{self, Cut};
 use super::{binary, preview, rev2};
 
-/// What has to be read of a message; the view has the rest.
+/// The data to read for a message. The view has the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Needs {
     /// Date, size and modseq.
     pub(super) row: bool,
     /// Ids, and when it came into the mailbox.
     pub(super) cold_row: bool,
-    /// What its header says.
+    /// The envelope.
     pub(super) envelope: bool,
-    /// Of which parts it is made.
+    /// The MIME structure.
     pub(super) parts: bool,
-    /// How they are encoded.
+    /// The transfer encodings of the parts.
     pub(super) encodings: bool,
     /// The message itself.
     pub(super) octets: bool,
@@ -72,14 +72,14 @@ impl Needs {
     }
 }
 
-/// Where a FETCH leaves its work for later ones.
+/// Caches that a FETCH fills for later ones.
 pub(super) struct Caches<'a> {
     /// If the only section is a choice of header fields.
     pub(super) fields: Option<&'a FieldList>,
     pub(super) checkpoints: &'a mut Checkpoints,
 }
 
-/// What was read of a message, but for its body.
+/// The data read for a message, except its body.
 pub(super) struct Known<'a> {
     hot: &'a HotRow,
     /// If it is needed.
@@ -88,7 +88,7 @@ pub(super) struct Known<'a> {
     envelope: Vec<u8>,
     /// If its parts are needed.
     structure: Option<Structure>,
-    /// The only section, if the node has kept it.
+    /// The only section, if it is cached.
     pub(super) fields: Option<&'a [u8]>,
 }
 
@@ -196,7 +196,7 @@ fn write_small_item(
     }
 }
 
-/// Writes any answer. What was not yet sent of one that fails is taken back.
+/// Writes any response. On failure, discards the part that was not yet sent.
 pub(super) async fn write(
     channel: &mut Channel,
     selected: &Selected,
@@ -226,7 +226,7 @@ pub(super) async fn write(
     }
 }
 
-/// After [`Cut::Before`] the answer is well-formed if any of it has left.
+/// After [`Cut::Before`], the response is well-formed if any of it was sent.
 async fn write_items(
     channel: &mut Channel,
     selected: &Selected,
@@ -239,7 +239,7 @@ async fn write_items(
     let mut reply = FetchReply::begin(&mut channel.out, seq_at(position));
     let (structure, sent, mut failure) = (known.structure.as_ref(), channel.sent(), None);
     for item in items {
-        // Boxed, so that the usual FETCH needs no room for the decoders.
+        // Boxed, so that the decoders do not enlarge the future of an ordinary FETCH.
         let written = match item {
             FetchItem::Section(item) if item.form == SectionForm::Binary => {
                 Box::pin(binary::write(

@@ -6,16 +6,16 @@
 //! | INTERNALDATE, RFC822.SIZE, MODSEQ | hot rows |
 //! | EMAILID, THREADID, SAVEDATE | cold rows |
 //! | ENVELOPE, BODY, BODYSTRUCTURE | structure rows |
-//! | header fields that this node has kept | hot rows |
+//! | header fields that this node has cached | hot rows |
 //! | other octets, BINARY.SIZE, PREVIEW | structure rows where a part is named, and the message |
 //!
-//! `\Seen` is set when everything was sent, of all messages by one command, and committed before OK (DESIGN M8); a client
-//! that breaks off in between has not seen them.
+//! `\Seen` is set on all messages at once after everything was sent, and is committed before OK (DESIGN M8). If the client
+//! disconnects before that, the messages stay unseen.
 //!
 //! A client without UTF8=ACCEPT or IMAP4rev2 gets the downgraded form of a message that has one, in every item (RFC 6858).
 //!
-//! Messages that another session expunged are sent as long as they are kept; for those that are not there is `NO
-//! [EXPUNGEISSUED]` when all others were sent (DESIGN M11).
+//! Messages that another session expunged are sent as long as the store retains them. Otherwise the command sends all other
+//! messages and ends with `NO [EXPUNGEISSUED]` (DESIGN M11).
 
 mod binary;
 mod decoder;
@@ -55,16 +55,16 @@ use super::session::Session;
 use super::unreadable;
 pub(super) use decoder::Checkpoints;
 
-/// What became of the messages of one FETCH.
+/// The outcome of one FETCH, by message.
 #[derive(Default)]
 pub(super) struct Sent {
-    /// What was sent and is not `\Seen`.
+    /// Sent messages that lack `\Seen`.
     unseen: Vec<Uid>,
-    /// What was sent in its downgraded form.
+    /// Messages that were sent in their downgraded form.
     downgraded: Vec<Uid>,
-    /// Some messages are gone for good.
+    /// Some messages are permanently gone.
     gone: bool,
-    /// Some are there, and no copy is whole. The others are sent all the same.
+    /// Some messages have no intact copy. The others are still sent.
     damaged: bool,
 }
 
@@ -89,7 +89,7 @@ impl Session {
         Ok(Done::new("that is all"))
     }
 
-    /// The positions that the set and the modifiers leave. PARTIAL counts before CHANGEDSINCE does (RFC 9394, section 3.4).
+    /// The positions that the set and the modifiers select. PARTIAL applies before CHANGEDSINCE (RFC 9394, section 3.4).
     async fn asked_for(&mut self, command: &Fetch) -> Result<Vec<usize>, Failure> {
         let selected = self.selected()?;
         let mut positions = positions(selected, command.numbering, &command.set)?;
@@ -97,7 +97,7 @@ impl Session {
             positions = window.of(&positions).to_vec();
         }
         if let Some(since) = command.changed_since {
-            // For VANISHED, `*` also reaches what is gone from the end of the mailbox.
+            // For VANISHED, `*` also covers UIDs that were expunged from the end of the mailbox.
             let asked = if command.set.is_saved() {
                 selected.saved.clone()
             } else {
@@ -151,7 +151,7 @@ struct Answers<'a> {
     selected: &'a Selected,
     items: &'a [FetchItem],
     needs: Needs,
-    /// Where the only section is kept, if it is a choice of header fields.
+    /// The cache for the only section, if that is a list of header fields.
     field_list: Option<&'a FieldList>,
     checkpoints: &'a mut Checkpoints,
     /// The client expects ASCII in headers.
@@ -194,7 +194,7 @@ impl Answers<'_> {
         let mut pages = Pages::new(&self.selected.view, positions);
         let mut page = pages.summaries(structure).await?;
         while !page.is_empty() {
-            // The next page is read while this one is sent; it comes first, so that it is asked for before a write waits.
+            // Prefetch the next page while this one is sent. The read is polled first, so that it starts before a write blocks.
             let (next, written) = join!(pages.summaries(structure), self.write_page(page, needs, &mut kept, &[]));
             written?;
             page = next?;
@@ -226,7 +226,7 @@ impl Answers<'_> {
         cold: &[Option<ColdRow>],
     ) -> Result<(), Failure> {
         for (nth, (at, summary)) in page.into_iter().enumerate() {
-            // A page is long for a client that reads slowly.
+            // A slow client takes long to read a page.
             self.channel.check()?;
             let kept = kept.next();
             let Some(mut summary) = summary else {
@@ -276,7 +276,7 @@ impl Answers<'_> {
         };
         let mut messages = reader.next().await?;
         while !messages.is_empty() {
-            // The same with messages.
+            // Prefetch the next messages while these are sent.
             let (next, written) = join!(reader.next(), self.write_some(messages));
             written?;
             messages = next?;
@@ -320,7 +320,7 @@ impl Answers<'_> {
         self.sent.unseen.extend(unseen.map(|entry| entry.uid));
     }
 
-    /// Goes on without a message, if only that is the matter.
+    /// Skips a message that is expunged or unreadable. Returns any other error.
     async fn pass_over(&mut self, at: usize, error: StoreError) -> Result<(), Failure> {
         match error {
             StoreError::Expunged => self.sent.gone = true,
@@ -334,17 +334,16 @@ impl Answers<'_> {
     }
 }
 
-/// A position, and the message there; one that is gone for good is [`StoreError::Expunged`].
+/// A position and its message. A message that is permanently gone is [`StoreError::Expunged`].
 type Message = (usize, Result<Octets, StoreError>);
 
-/// Reads messages, a few at a time. What it has begun it ends before it returns: nothing waits for a slow client with its
-/// time running.
+/// Reads messages, a few at a time. It finishes every read before it returns, so no read times out because of a slow client.
 struct Reader<'a> {
     pages: Pages<'a>,
     view: &'a MailboxView,
     downgrades: bool,
     structure: bool,
-    /// Of the last page, what was not read yet.
+    /// The unread batches of the last page.
     batches: VecDeque<Page<Details>>,
 }
 
@@ -363,7 +362,7 @@ impl Reader<'_> {
     }
 }
 
-/// Cuts a page into batches that are read at once: of one message, or of small ones.
+/// Splits a page into batches for reading: one large message, or several small ones.
 fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
     let mut batches: VecDeque<Page<Details>> = VecDeque::new();
     let mut room = 0;
@@ -384,7 +383,7 @@ fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
     batches
 }
 
-/// Boxed, so that other messages need no room for it.
+/// Boxed to keep the future small for other messages.
 async fn downgraded(view: &MailboxView, uid: Uid) -> Result<Details, StoreError> {
     Box::pin(view.account().downgraded(view.mailbox(), uid)).await
 }
@@ -424,7 +423,7 @@ async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec
             .collect()
             .await;
     }
-    // Nobody has to be asked any more, so none of them waits.
+    // All bodies are in memory, so no load waits.
     let mut loaded = Vec::with_capacity(loads.len());
     for message in loads {
         loaded.push(load(message).await);

@@ -1,6 +1,6 @@
-//! The octets of one message: prefix and body as one, any range of them, as often as the sections of a FETCH need.
+//! Random access to the octets of one message, with prefix and body as one sequence.
 //!
-//! Small messages are read once and kept while they are sent; of large ones a few pieces are in memory.
+//! A small message is read once and stays in memory while it is sent. Of a large one, only a few pieces are in memory.
 
 use std::ops::Range;
 
@@ -12,7 +12,7 @@ use mailstore::{Account, StoreError};
 
 use super::super::limits::SMALL_MESSAGE_BYTES;
 
-/// See the module.
+/// The octets of one message.
 pub(super) struct Octets {
     account: Account,
     details: Details,
@@ -20,15 +20,15 @@ pub(super) struct Octets {
     body: Option<Bytes>,
 }
 
-/// A range of a message that streams by.
+/// A stream over a range of a message.
 pub(super) enum Chunks {
-    /// Of prefix and body.
+    /// In memory: the slices of prefix and body.
     Here([Bytes; 2]),
     Read(BodyReader),
 }
 
 impl Octets {
-    /// Reads the body of a small message, unless it is there.
+    /// Reads the body of a small message, unless `body` already has it.
     pub(super) async fn load(account: Account, details: Details, body: Option<Bytes>) -> Result<Self, StoreError> {
         let mut octets = Self { account, details, body };
         if octets.body.is_none() && octets.len() <= SMALL_MESSAGE_BYTES {
@@ -49,7 +49,7 @@ impl Octets {
         Ok(body.freeze())
     }
 
-    /// What else is known of the message.
+    /// The message's metadata.
     pub(super) fn summary(&self) -> &Summary {
         &self.details.summary
     }
@@ -69,7 +69,7 @@ impl Octets {
         self.prefix_len() + self.details.body.facts.size
     }
 
-    /// Opens a range; what lies beyond the end is not there.
+    /// Opens a range, clamped to the end of the message.
     pub(super) fn open(&self, range: Range<u64>) -> Chunks {
         let Some(body) = &self.body else {
             return Chunks::Read(self.account.read(&self.details, range));
@@ -79,7 +79,7 @@ impl Octets {
         Chunks::Here([Bytes::copy_from_slice(of_prefix), body.slice_ref(of_body)])
     }
 
-    /// The same after the whole range has been read once, so that an unreadable message is noticed before its length is sent.
+    /// Like [`Self::open`], but first reads the whole range once, to detect an unreadable message before its length is sent.
     pub(super) async fn open_checked(&self, range: Range<u64>) -> Result<Chunks, StoreError> {
         if self.body.is_some() {
             return Ok(self.open(range));
@@ -106,7 +106,7 @@ impl Chunks {
     }
 }
 
-/// Of `octets`, which stand at `start`, those in `range`.
+/// The part of `octets` that lies in `range`, where `octets` begins at offset `start`.
 pub(super) fn slice<'a>(octets: &'a [u8], start: u64, range: &Range<u64>) -> &'a [u8] {
     let at = |position: u64| {
         let inside = position.saturating_sub(start);

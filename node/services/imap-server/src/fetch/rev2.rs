@@ -19,7 +19,7 @@ pub(super) async fn adapt(
     let has_global = structure.parts.iter().any(|part| part.mime.is_global_message());
     let mut sections = items.iter().filter_map(section_of);
     if has_global && (shows_all || sections.any(|section| may_be_inside_global(structure, section))) {
-        // Boxed, so that other messages need no room for it.
+        // Boxed to keep the future small for other messages.
         let row = Box::pin(account.read_structure(body, StructureReader::opening_global())).await?;
         *structure = StructureRow::decode(&row)?.structure;
     }

@@ -1,8 +1,8 @@
 //! Octets of a section: `BODY[…]<…>` and the RFC822 forms (RFC 3501, section 6.4.5).
 //!
 //! Invariants
-//! - Exactly as many octets follow a literal's head as it says.
-//! - All of them have been read once before the head is written.
+//! - A literal has exactly the announced number of octets.
+//! - All of them have been read once before the length is written.
 
 use std::ops::Range;
 
@@ -22,9 +22,9 @@ use super::octets::{Chunks, Octets, slice};
 pub(super) enum Cut {
     /// The client is gone.
     Gone(Gone),
-    /// Before its head was written.
+    /// A read failed before the literal's length was written.
     Before(StoreError),
-    /// After that: the reply is broken.
+    /// A read failed inside the literal, so the reply is broken.
     Within(StoreError),
 }
 
@@ -77,7 +77,7 @@ pub(super) async fn write(
     }
 }
 
-/// Writes a section from the `fields` that an earlier FETCH has left.
+/// Writes a section from the `fields` that an earlier FETCH cached.
 pub(super) fn write_kept(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem, fields: &[u8]) {
     let part = slice(fields, 0, &cut(&(0..fields.len() as u64), item.partial));
     reply.section(out, item, part.len() as u64);
@@ -102,7 +102,7 @@ fn locate(item: &SectionItem, structure: Option<&Structure>, octets: &Octets) ->
     structure?.section(&Section { path, text }, octets.prefix_len())
 }
 
-/// The part of `range` that a client asks for; beyond its end there is nothing.
+/// The part of `range` that the client asks for, clamped to its end.
 pub(super) fn cut(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
     let Some(partial) = partial else { return range.clone() };
     let from = range.start.saturating_add(partial.first).min(range.end);
@@ -120,7 +120,7 @@ async fn send(channel: &mut Channel, chunks: &mut Chunks) -> Result<(), Cut> {
     Ok(())
 }
 
-/// What a filter lets through of a header: how much, and itself unless it is large.
+/// The filtered header: its length, and its octets unless it is large.
 struct Filtered {
     len: u64,
     kept: Option<Vec<u8>>,
@@ -174,7 +174,7 @@ async fn send_filtered(
     }
 }
 
-/// Sends of `passed`, which stands at `at`, what lies in `part`.
+/// Sends the part of `passed` that lies in `part`. `passed` begins at offset `at`.
 pub(super) async fn send_part(
     channel: &mut Channel,
     passed: &[u8],

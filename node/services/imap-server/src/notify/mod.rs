@@ -1,11 +1,11 @@
-//! NOTIFY (RFC 5465): a client says of which events it wants to hear, also between commands.
+//! NOTIFY (RFC 5465): a client subscribes to events, which are also sent between commands.
 //!
 //! Invariants
-//! - A NOTIFY that fails leaves the last one in force. One that succeeds loses no event that both ask for.
-//! - A command that changes the selected mailbox tells all that has happened there, whatever NOTIFY has asked for: sequence
+//! - A NOTIFY that fails leaves the previous one in force. One that succeeds loses no event that both ask for.
+//! - A command that changes the selected mailbox reports all changes there, whatever NOTIFY has asked for, because sequence
 //!   numbers depend on it.
-//! - News of other mailboxes comes between commands, and in NOOP, IDLE and NOTIFY. So it is never taken for the answer to a
-//!   LIST, STATUS or GETMETADATA.
+//! - Events of other mailboxes are sent between commands, and in NOOP, IDLE and NOTIFY. So a client never mistakes them for the
+//!   response to a LIST, STATUS or GETMETADATA.
 
 mod watched;
 
@@ -22,7 +22,7 @@ use super::outcome::{CommandResult, Done};
 use super::selected::Telling;
 use super::session::Session;
 
-/// What the last NOTIFY has asked for. The default is NOTIFY NONE.
+/// The subscription of the last NOTIFY. The default is NOTIFY NONE.
 #[derive(Default)]
 pub(super) struct Notifying {
     wishes: Notify,
@@ -31,7 +31,7 @@ pub(super) struct Notifying {
 }
 
 impl Notifying {
-    /// What may be told without a command (section 6.1).
+    /// The updates that may be sent between commands (section 6.1).
     pub(super) fn between_commands(&self) -> Telling {
         match &self.wishes.selected {
             Some(events) if events.is_delayed => Telling::NO_EXPUNGES,
@@ -39,7 +39,7 @@ impl Notifying {
         }
     }
 
-    /// As much of `telling` as it has asked for.
+    /// Narrows `telling` to the subscribed events.
     pub(super) fn narrow(&self, telling: Telling) -> Option<Telling> {
         let flags = self.wishes.selected.as_ref()?.flags;
         Some(Telling { flags, ..telling })
@@ -86,13 +86,13 @@ impl Session {
         Ok(Done::new("as you wish"))
     }
 
-    /// Whether there is something to tell that no feed will announce.
+    /// Whether notifications are pending that no feed will announce.
     pub(super) fn owes_notifications(&self) -> bool {
         let watched = self.notifying.as_ref().and_then(|notifying| notifying.watched.as_ref());
         self.has_unfetched() || watched.is_some_and(|watched| watched.owes(self.selected_id()))
     }
 
-    /// What the client wants of each new message.
+    /// The FETCH items that the client wants for each new message.
     fn items_of_new(&self) -> &[FetchItem] {
         let events = self.notifying.as_ref().and_then(|it| it.wishes.selected.as_ref());
         events.map_or(&[], |events| &events.items)

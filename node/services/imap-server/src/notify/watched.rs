@@ -1,6 +1,6 @@
-//! Events beside the messages of the selected mailbox, as STATUS, LIST and METADATA (RFC 5465, section 5).
+//! Reports events other than those of the selected mailbox's messages, as STATUS, LIST and METADATA (RFC 5465, section 5).
 //!
-//! A client does not hear what it has done itself to names, subscriptions and metadata. In doubt it does.
+//! A client's own changes to names, subscriptions and metadata are suppressed, unless their origin is uncertain.
 
 use imap_wire::Command;
 use imap_wire::command::{Events, Notify, StatusItem};
@@ -14,10 +14,10 @@ use super::super::error::Failure;
 use super::super::list::write_listing;
 use super::super::session::Session;
 
-/// See the module.
+/// The state of a NOTIFY that covers more than the selected mailbox.
 pub(super) struct Watched {
     pub(super) watch: AccountWatch,
-    /// What the last command has done, and the step of the account before it.
+    /// The change made by the last command, and the account's modseq before it.
     own: Option<(Own, ModSeq)>,
     /// The selected mailbox before it changed. The client gets its STATUS when it leaves it, since it may have missed something.
     passed_over: Option<(MailboxId, Option<MailboxInfo>)>,
@@ -76,13 +76,13 @@ impl Session {
         self.selected.as_ref().map(|selected| selected.view.mailbox())
     }
 
-    /// What a command is about to do that the watch will notice.
+    /// The change that a command is about to make, if the watch will see it.
     pub(in super::super) fn foresee(&mut self, command: &Command) -> Option<(Own, ModSeq)> {
         let watch = self.notifying.as_mut()?.watch()?;
         Own::of(command).zip(watch.rests_at())
     }
 
-    /// The command has done it.
+    /// Records that the command has made that change.
     pub(in super::super) fn note_own(&mut self, own: (Own, ModSeq)) {
         if let Some(watched) = self.notifying.as_mut().and_then(|it| it.watched.as_mut()) {
             watched.own = Some(own);
@@ -110,13 +110,13 @@ impl Session {
         Ok(())
     }
 
-    /// Tells what the watch finds, if there is one.
+    /// Reports the changes that the watch finds, if there is a watch.
     pub(in super::super) async fn tell_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
         let Some(mut notifying) = self.notifying.take() else {
             return Ok(());
         };
         let told = match &mut notifying.watched {
-            // Boxed, so that other sessions need no room for it.
+            // Boxed to keep the future of other sessions small.
             Some(watched) => Box::pin(self.tell_changes(&notifying.wishes, watched, freshness)).await,
             None => Ok(()),
         };
@@ -131,12 +131,12 @@ impl Session {
         freshness: Freshness,
     ) -> Result<(), Failure> {
         let own = watched.own.take();
-        // The event of an own command may still be on its way.
+        // The event of the client's own command may not have arrived yet.
         let freshness = if own.is_some() { Freshness::Latest } else { freshness };
         let mut changes = watched.watch.look(freshness).await?;
         if let Some((own, before)) = own {
             let after = self.account()?.quota(Freshness::Seen).await;
-            // With a second step, somebody else may have changed the same thing.
+            // If the modseq rose by more than one, another session may have changed the same thing.
             if after.is_ok_and(|after| after.modseq.0 == before.0 + 1) {
                 changes.retain(|change| !own.explains(change, watched.watch.list()));
             }
@@ -227,7 +227,7 @@ fn is_inbox(list: &MailboxList, name: &MailboxName) -> bool {
     name.is_inbox() || list.listing(name.as_str()).uses.contains(&SpecialUse::Junk)
 }
 
-/// What a STATUS says of a change (sections 5.1 to 5.3); nothing if the client has not asked for such a change.
+/// The STATUS items for a change (sections 5.1 to 5.3). Empty if the client has not subscribed to such changes.
 fn changed_items(
     events: Events,
     tracking: Tracking,

@@ -1,4 +1,4 @@
-//! Search keys, made ready to be asked of many messages: sets resolved, keywords by number, strings by number.
+//! Compiles search keys for evaluation against many messages: resolves sets, and numbers keywords and strings.
 //!
 //! Invariant: recursion is bounded, since the wire bounds the depth of keys.
 
@@ -19,7 +19,7 @@ use super::super::selected::Selected;
 use super::super::selection::ranges;
 use super::facts::Facts;
 
-/// What a message has to be like.
+/// The compiled keys of one search.
 pub(super) struct Criteria {
     root: Test,
     needs_rows: bool,
@@ -27,13 +27,13 @@ pub(super) struct Criteria {
     pub(super) strings: Vec<(SearchScope, String)>,
     /// Fields of its header, with the texts looked for in them.
     pub(super) fields: Vec<(String, TextMatch)>,
-    /// How many of these are read only where the envelope does not tell.
+    /// How many of these are read only if the envelope is inconclusive.
     lists: usize,
     /// The UIDs of `$`, once for all keys that name it.
     saved: Option<Arc<NumberRanges>>,
 }
 
-/// One thing to ask of a message.
+/// One predicate on a message.
 pub(super) enum Test {
     All,
     Nothing,
@@ -107,7 +107,7 @@ impl Criteria {
         self.needs_rows
     }
 
-    /// Whether the message is looked for; `None` as long as the facts do not tell.
+    /// Whether the message matches. `None` if the facts are not yet sufficient.
     pub(super) fn holds(&self, facts: &Facts<'_>) -> Option<bool> {
         facts.hold(&self.root)
     }

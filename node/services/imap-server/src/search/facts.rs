@@ -1,4 +1,4 @@
-//! What is known of a message so far, and what follows from it: yes, no, or not yet known.
+//! Three-valued evaluation of search keys on the data read so far: true, false or unknown.
 
 use imap_wire::CalendarDate;
 use mail_message::{EnvelopeAddress, Structure, TextMatch, decode_text};
@@ -9,7 +9,7 @@ use node_base::time_zone::ClusterZone;
 
 use super::criteria::{AddressField, Test};
 
-/// See the module.
+/// The data read so far for one message.
 #[derive(Clone, Copy)]
 pub(super) struct Facts<'a> {
     seq: SeqNum,
@@ -63,7 +63,7 @@ impl<'a> Facts<'a> {
         Self { strings, ..self }
     }
 
-    /// Whether `test` holds; `None` as long as nobody can say.
+    /// Whether `test` holds. `None` if that is not known yet.
     pub(super) fn hold(&self, test: &Test) -> Option<bool> {
         match test {
             Test::All => Some(true),

@@ -1,7 +1,7 @@
-//! The messages that SORT or THREAD has found, one after the other. Only rows are read, and one page of them is held.
+//! Iterates over the messages that SORT or THREAD has found. It reads only rows, one page at a time.
 //!
-//! An *excerpt* is what the command needs of one message, as bytes. Webmail sorts a whole mailbox at every view, so the node keeps
-//! excerpts as it keeps header fields. The next command then reads no structure rows.
+//! An *excerpt* is the data that the command needs of one message, as bytes. Webmail sorts a whole mailbox for every view, so the
+//! node caches excerpts like header fields. The next command then reads no structure rows.
 
 use mail_message::{Envelope, Structure, StructureRow};
 use mailstore::StoreError;
@@ -16,7 +16,7 @@ use super::super::rows::Pages;
 use super::super::session::Session;
 use super::Clock;
 
-/// What is known of one message.
+/// The rows of one message.
 pub(super) struct Message<'a> {
     pub(super) hot: &'a HotRow,
     /// If it was asked for, and is not damaged.
@@ -41,7 +41,7 @@ impl Message<'_> {
 
 /// How excerpts are made.
 pub(super) trait Excerpt: Sync {
-    /// Everything that decides which bytes a message gives. `None` if they need no structure.
+    /// The cache key: everything that determines the bytes of an excerpt. `None` if excerpts need no structure.
     fn choice(&self) -> Option<Vec<u8>>;
 
     /// Appends the excerpt of `message`. It depends on nothing that can change, such as flags.
@@ -49,7 +49,8 @@ pub(super) trait Excerpt: Sync {
 }
 
 impl Session {
-    /// Calls `visit` with each of `positions`, which ascend, and the excerpt of its message. Those that are gone for good are left out.
+    /// Calls `visit` with each of `positions`, which ascend, and the excerpt of its message. Skips messages that are permanently
+    /// gone.
     pub(super) async fn visit_found(
         &mut self,
         mut positions: &[usize],
@@ -92,7 +93,7 @@ impl Session {
     }
 }
 
-/// Makes the excerpt of a message. With a `list` it reads the structure, and keeps the result.
+/// Builds the excerpt of a message. With a `list`, it reads the structure and caches the result.
 async fn make(
     excerpt: &impl Excerpt,
     view: &MailboxView,
@@ -103,7 +104,7 @@ async fn make(
     if list.is_some() {
         match view.account().structure(summary).await {
             Ok(row) => structure = Some(StructureRow::decode(&row)?.structure),
-            // It still has its place in the answer. FETCH says what is wrong with it.
+            // The message still appears in the response. FETCH reports the problem.
             Err(StoreError::Expunged) => {}
             Err(error) if error.is_unreadable() => {}
             Err(error) => return Err(error),
@@ -117,7 +118,7 @@ async fn make(
     Ok(bytes)
 }
 
-/// Runs `work` where it holds up no other session.
+/// Runs `work` on the blocking pool, so that it delays no other session.
 pub(super) async fn aside<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Failure> {
     let done = spawn_blocking(work).await;
     done.map_err(|error| StoreError::Broken(format!("put messages in order: {error}")).into())

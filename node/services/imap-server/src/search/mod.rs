@@ -1,9 +1,9 @@
-//! SEARCH (RFC 3501, section 6.4.4), in passes that each read more than the one before, of fewer messages: the view, hot
-//! rows, structure rows, and at last the messages themselves, piece by piece.
+//! SEARCH (RFC 3501, section 6.4.4) runs in passes. Each reads more data for fewer messages: the view, hot rows, structure rows,
+//! and finally the messages themselves, piece by piece.
 //!
-//! SORT and THREAD find their messages in the same way, and then put them in order.
+//! SORT and THREAD find their messages in the same way, and then order them.
 //!
-//! Work is bounded: by time, by what one pass holds, and by turns for others; the client hears of a long search.
+//! A search has a timeout, bounds the memory of each pass, and yields to other tasks. A long search sends progress lines.
 
 mod answer;
 mod criteria;
@@ -32,7 +32,7 @@ use super::selection::seq_at;
 use super::session::Session;
 use super::unreadable;
 
-/// The clock of one SEARCH.
+/// The deadline and the progress timer of one SEARCH.
 struct Clock {
     ends: Instant,
     speaks: Instant,
@@ -51,7 +51,7 @@ impl Session {
         self.tell_found(tag, &command, found, write_search).await
     }
 
-    /// The positions of the messages that are looked for, ascending.
+    /// The positions of the matching messages, ascending.
     async fn find(&mut self, key: &SearchKey, clock: &mut Clock) -> Result<Vec<usize>, Failure> {
         let criteria = Criteria::new(key, self.selected()?)?;
         let mut found = Vec::new();
@@ -67,7 +67,7 @@ impl Session {
         Ok(found)
     }
 
-    /// What the view decides goes to `found`; returns what is left to decide.
+    /// Adds the messages that match by the view alone to `found`. Returns the undecided ones.
     async fn search_view(
         &mut self,
         criteria: &Criteria,
@@ -147,14 +147,14 @@ impl Session {
             for (at, details) in pages.details(true).await? {
                 channel.check()?;
                 clock.check(channel).await?;
-                // Hundreds of keys may be held against each.
+                // Each message may be tested against hundreds of keys.
                 tokio::task::yield_now().await;
                 let Some(details) = details else { continue };
                 match holds(criteria, selected, at, &details, clock, channel).await {
                     Ok(true) => found.push(at),
-                    // Expunged while we looked: nobody finds it.
+                    // A message that was expunged during the search does not match.
                     Ok(false) | Err(Failure::Store(StoreError::Expunged)) => {}
-                    // It keeps nobody from finding the others.
+                    // An unreadable message does not fail the search.
                     Err(Failure::Store(error)) if error.is_unreadable() => {
                         unreadable::report(channel, &selected.view, at, &error).await?;
                     }
@@ -171,7 +171,7 @@ impl Session {
     }
 }
 
-/// Whether a message is one of those that are looked for: by its structure, else by its octets.
+/// Whether a message matches: decided by its structure if possible, else by its octets.
 async fn holds(
     criteria: &Criteria,
     selected: &Selected,
@@ -206,7 +206,7 @@ impl Clock {
         }
     }
 
-    /// Ends a search that takes too long, and lets the client know of one that takes long.
+    /// Enforces the timeout, and sends a progress line when one is due.
     async fn check(&mut self, channel: &mut Channel) -> Result<(), Failure> {
         let now = Instant::now();
         if now >= self.ends {

@@ -101,7 +101,7 @@ fn push_field(out: &mut Vec<u8>, message: &Message<'_>, key: SortKey) {
     }
 }
 
-/// With the sign bit turned, negative numbers come first.
+/// Flips the sign bit, so that negative numbers sort first.
 fn push_number(out: &mut Vec<u8>, number: i64) {
     out.extend((number ^ i64::MIN).to_be_bytes());
 }

@@ -92,7 +92,7 @@ async fn a_message_that_is_refused_takes_those_before_it_along() {
             .await;
         nothing_came(&node, &mut client).await;
     }
-    // What does not wait for leave is dropped.
+    // Non-synchronizing literals are discarded.
     client
         .run(
             r#"C= a APPEND INBOX {3+}\r\none {12+}\r\ntw\0 LOGOUT\r\n {10+}\r\nx LOGOUT\r\n\r\n

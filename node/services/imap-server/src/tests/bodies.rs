@@ -9,7 +9,7 @@ use node_testing::{TestNode, node_with_accounts};
 
 use super::harness::{Client, account, check, node_and_client};
 
-/// Messages that tempt somebody to repair them.
+/// Malformed messages that a server might be tempted to repair.
 fn odd_messages() -> Vec<Vec<u8>> {
     let mut odd: Vec<Vec<u8>> = [
         &b"x"[..],
@@ -181,7 +181,7 @@ async fn deliver(node: &TestNode, prefix: &str, message: &str) {
 #[tokio::test]
 async fn header_fields_and_their_complement_make_the_header() {
     let (_node, mut client) = node_and_client().await;
-    // More of each than is kept between counting and sending.
+    // More of each than is buffered between counting and sending.
     let fields: String = (0..12_000)
         .map(|number| format!("X-{}: {number}\r\n", number % 2))
         .collect();

@@ -1,4 +1,4 @@
-//! What a client hears when its account has used up a budget.
+//! The replies to a client whose account has used up a budget.
 
 use futures::future::join_all;
 use net::admission::{Admission, AdmissionLimits};

@@ -1,4 +1,4 @@
-//! What the client hears when a group cannot be reached, or nobody knows (DESIGN P1, P6).
+//! The replies when a group cannot be reached, or an outcome is uncertain (DESIGN P1, P6).
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use node_testing::faults::{Fault, FaultyNode, faulty_node};
 
 use super::harness::{Client, at_the_highest_level, check};
 
-/// A client at a node that may get into trouble, with two messages in its INBOX.
+/// A client at a node with fault injection, with two messages in its INBOX.
 async fn trouble() -> (FaultyNode, Client) {
     let faulty = faulty_node(1).await;
     let mut client = Client::selected(&faulty.services).await;
@@ -103,7 +103,7 @@ async fn p6_an_upload_that_is_uncertain_is_certainly_no_message() {
 #[tokio::test]
 async fn p6_several_messages_are_none_or_all_whatever_is_uncertain() {
     let (faulty, mut client) = trouble().await;
-    // The upload of the first one is uncertain: that it is no message is certain.
+    // The upload of the first one is uncertain, but it certainly has not become a message.
     faulty.groups.set_all(Fault::LostAnswer);
     client
         .run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {5}\nS: + go on\nC: 12345\nS: a NO [UNAVAILABLE] …")
@@ -112,7 +112,7 @@ async fn p6_several_messages_are_none_or_all_whatever_is_uncertain() {
     client
         .run("C: b STATUS INBOX (MESSAGES)\nS: * STATUS INBOX (MESSAGES 2)\nS: b OK …")
         .await;
-    // The entry that makes them messages is.
+    // Now the entry that turns the uploads into messages is uncertain.
     let before = faulty.groups.total().applied;
     client
         .run("C: c APPEND INBOX {5}\nS: + go on\nC: 12345 {5}\nS: + go on\nC= 123")
@@ -155,7 +155,7 @@ async fn p1_ok_waits_for_the_group() {
         while faulty.groups.total().held == before {
             tokio::task::yield_now().await;
         }
-        // Everybody else has had their turn many times; the session still has nothing to say.
+        // All other tasks have run many times, and the session still has not replied.
         let early = tokio::time::timeout(Duration::from_millis(50), client.line()).await;
         assert!(early.is_err(), "{command}: {early:?}");
         faulty.groups.heal();

@@ -25,7 +25,7 @@ use crate::ImapContext;
 
 /// Bytes that a stream holds between the two ends.
 const STREAM_BYTES: usize = 8 << 10;
-/// Time for one line to come.
+/// Timeout for one line.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// One end of a session.
@@ -59,7 +59,7 @@ impl Client {
         Self { reader, writer }
     }
 
-    /// The stream back. Everything that came was read.
+    /// Returns the stream. All input must have been read.
     pub(super) fn into_stream(self) -> Box<dyn Stream> {
         assert!(self.reader.buffer().is_empty(), "the session said more than expected");
         self.reader.into_inner().unsplit(self.writer)
@@ -98,7 +98,7 @@ impl Client {
         self.patient_line(PATIENCE).await
     }
 
-    /// The same with other patience.
+    /// The same with a given timeout.
     pub(super) async fn patient_line(&mut self, patience: Duration) -> Option<String> {
         let mut line = Vec::new();
         let read = timeout(patience, self.reader.read_until(b'\n', &mut line)).await;
@@ -273,7 +273,7 @@ pub(super) async fn at_the_highest_level() -> ((TestNode, OtherNode), Cluster, A
     ((node, front), cluster, account, client)
 }
 
-/// What holds after everything: the store's own check finds nothing.
+/// Asserts that the store's own check finds no problem.
 pub(super) async fn check(node: &TestNode) {
     let report = account(node).await.check().await.expect("checks");
     assert!(report.findings.is_empty(), "{:?}", report.findings);

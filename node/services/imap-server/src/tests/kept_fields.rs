@@ -1,4 +1,4 @@
-//! Header fields that the node has kept give the same answers as the bodies, byte for byte.
+//! Cached header fields give the same responses as the bodies, byte for byte.
 
 use mail_model::MailboxName;
 use mailstore::front::Freshness;
@@ -38,7 +38,7 @@ async fn fetch_all(client: &mut Client, items: &str) -> String {
     client.escaped_answer(&format!("FETCH 1:* ({items})")).await
 }
 
-/// A second section makes the node read the bodies, and keep nothing.
+/// A second section makes the node read the bodies and cache nothing.
 async fn from_bodies(client: &mut Client, items: &str) -> String {
     let answer = fetch_all(client, &format!("{items} BODY.PEEK[99.99]")).await;
     assert!(answer.contains("tag OK"), "{answer}");

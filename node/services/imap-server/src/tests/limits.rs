@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 use super::harness::{Client, check, node_and_client};
 
-/// A session holds the room of its largest step for as long as it lives, so large steps are boxed.
+/// A session's future is as large as its largest step, so large steps are boxed.
 #[tokio::test]
 async fn a_session_takes_three_kibibytes_beside_its_connection() {
     let node = node_with_accounts(1).await;
@@ -132,7 +132,7 @@ async fn a_message_that_drips_in_is_given_up() {
     slow.run("C: a APPEND INBOX {1000000}\nS: + go on").await;
     tokio::time::pause();
     let begun = Instant::now();
-    // Often enough for no silence to end it.
+    // Often enough to avoid the idle timeout.
     while slow.try_send(b"x").await.is_ok() && begun.elapsed() < 2 * UPLOAD_LAG_MAX {
         tokio::time::sleep(Duration::from_mins(1)).await;
     }

@@ -19,7 +19,7 @@ impl Scene {
         scene
     }
 
-    /// The second client gives a command. The first one hears these lines without asking, and a NOOP finds no more.
+    /// The second client runs a command. The first one gets these lines unsolicited, and a NOOP finds no more.
     async fn hears(&mut self, command: &str, lines: &[&str]) {
         self.two.command(command).await;
         self.only(lines).await;
@@ -213,7 +213,7 @@ async fn rfc5465_5_4_names_are_told_with_their_parents_and_old_names() {
     scene
         .hears("RENAME INBOX old", &[r#"* LIST (\HasNoChildren \Subscribed) "/" old"#])
         .await;
-    // Who watches only a child hears that it has moved.
+    // A client that watches only a child is notified that it has moved.
     scene
         .run(&["CREATE x/y", "NOTIFY SET (mailboxes x/y (MailboxName))"], "")
         .await;

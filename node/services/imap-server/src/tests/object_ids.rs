@@ -37,7 +37,7 @@ async fn rfc8474_5_and_6_copies_share_an_emailid_and_answers_a_threadid() {
     client.command("COPY 1 INBOX").await;
     let first = client.command("FETCH 1 (EMAILID THREADID)").await;
     let (email, thread) = (id(&first, "EMAILID"), id(&first, "THREADID"));
-    // The second time the node has kept the fields.
+    // The second time, the fields are cached.
     for items in [
         "(BODY.PEEK[HEADER.FIELDS (To)])",
         "(BODY.PEEK[HEADER.FIELDS (To)] EMAILID)",

@@ -1,4 +1,4 @@
-//! UTF-8 from SMTP to IMAP and POP3: who says UTF8=ACCEPT gets what came, and others get the downgraded form.
+//! UTF-8 from SMTP to IMAP and POP3: clients with UTF8=ACCEPT get the original, and others get the downgraded form.
 
 use std::sync::Arc;
 

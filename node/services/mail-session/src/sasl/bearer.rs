@@ -8,7 +8,7 @@ use super::gs2::{Binding, Header};
 
 const SEPARATOR: char = '\u{1}';
 
-/// What such a message says.
+/// The parsed message.
 pub(super) struct Bearer {
     /// Whom the client wants to log in as; may be empty.
     pub(super) name: String,

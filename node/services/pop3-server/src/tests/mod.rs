@@ -26,7 +26,7 @@ fn connect(services: &TestServices) -> Client {
     client
 }
 
-/// A client that has logged in; `messages` and `octets` are what it is told of its maildrop.
+/// A logged-in client. `messages` and `octets` are the expected size of its maildrop.
 async fn logged_in(services: &TestServices, messages: usize, octets: usize) -> Client {
     let mut client = connect(services);
     let script = format!(
@@ -138,7 +138,7 @@ async fn a_whole_session() {
         S!";
     client.run(script).await;
     assert_eq!(left(&node).await, 1);
-    // The ids stay what they were, and the lock was given back before the good-bye.
+    // The ids are unchanged, and the lock was released before the final reply.
     let mut again = logged_in(&node.services, 1, 29).await;
     again.run("C: QUIT\nS: +OK goodbye\nS!").await;
 }
@@ -432,7 +432,7 @@ async fn a_client_that_is_locked_out_deletes_nothing() {
         .change(DisableAccount { account })
         .await
         .expect("disables");
-    // How long it takes until this node has looked is not said; QUIT comes after.
+    // The node notices the change after an unspecified delay; QUIT comes after that.
     let refusal = "-ERR [AUTH] the owner or an administrator ended this session, log in again";
     let answer = loop {
         let answer = client.ask("NOOP").await;

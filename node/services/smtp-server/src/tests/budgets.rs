@@ -1,4 +1,4 @@
-//! What a sender hears when it has used up a budget.
+//! The replies to a sender that has used up a budget.
 
 use std::time::Duration;
 

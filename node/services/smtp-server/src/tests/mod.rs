@@ -42,7 +42,7 @@ fn connect_from(services: &TestServices, profile: Profile, peer: Peer, tls: Opti
     client
 }
 
-/// A client that has said its name.
+/// A client that has sent its greeting.
 async fn greeted(services: &TestServices, profile: Profile) -> Client {
     let mut client = connect(services, profile);
     let script = match profile {

@@ -272,7 +272,7 @@ async fn only_mail_for_which_the_site_answers_is_signed() {
         (Profile::Submission, "127.0.0.1", "<eve@far.example>", 2),
         (Profile::Submission, "127.0.0.1", "<team@demo.test>", 2),
         (Profile::Smtp, "10.1.2.3", "<eve@far.example>", 2),
-        // A gateway, which passes on what strangers send.
+        // A gateway, which relays mail from unauthenticated clients.
         (Profile::Smtp, "10.1.2.3", "<team@demo.test>", 0),
         (Profile::Smtp, STRANGER, "<team@demo.test>", 0),
     ] {

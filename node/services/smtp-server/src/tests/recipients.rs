@@ -141,7 +141,7 @@ async fn a_full_mailbox_is_said_at_rcpt() {
     assert_eq!(reply, too_large, "who did not say so before hears it now");
     let reply = deliver(&mut client, &["user1@demo.test"], &"x".repeat(1_500)).await;
     assert!(reply.starts_with("250 "), "{reply}");
-    // Of a team those with room have the mail at once, and it waits for the others; a full mailbox alone is said.
+    // Team members with free quota get the mail at once, and it is held for the others. A single full mailbox is reported.
     let script = "C: MAIL FROM:<ann@example.org> SIZE=1000
         S: 250 …
         C: RCPT TO:<user1@demo.test>

@@ -1,4 +1,4 @@
-//! What follows from the checks of senders for mail that goes on: no forwarded Junk, and notices only to confirmed senders.
+//! How sender checks affect outgoing mail: Junk is not forwarded, and DSNs go only to verified senders.
 
 use mailstore::record::NoticesTo;
 use node_testing::{TestNode, node_that_checks_senders};

@@ -86,7 +86,7 @@ async fn a_client_waits_when_the_groups_do() {
         }
         sent += 1;
     }
-    // Four pieces are on their way to the group that hangs, the fifth waits for a place, and a little waits to be read.
+    // Four pieces are in flight to the hanging group, the fifth waits for a permit, and a little input is unread.
     assert!(sent * 80 > 2 * PIECE, "{sent} lines");
     assert!(sent * 80 < 6 * PIECE, "{sent} lines");
 }

@@ -1,4 +1,4 @@
-//! Submission (RFC 6409), and the incidents that it stands against.
+//! Submission (RFC 6409), and regression tests for its incidents.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -173,7 +173,7 @@ async fn a_removed_account_submits_no_more_over_an_open_connection() {
 async fn a_completed_message_is_there_once_after_a_lost_reply() {
     let node = node_with_accounts(2).await;
     node_base::testing::spawn(delivery::CloseWorker::new(node.services.store.clone()));
-    // Without an id of its own each one counts: machines repeat themselves.
+    // Without its own id, each message counts: automated senders repeat identical messages.
     let alarm = "Subject: door open\r\n\r\ntext";
     let sent = "Message-ID: <1@a>\r\nFrom: boss@demo.test\r\nBcc: user2@demo.test\r\n\r\ntext";
     // What counts is what the client sent, also if the completed messages are equal.
@@ -181,7 +181,7 @@ async fn a_completed_message_is_there_once_after_a_lost_reply() {
     let huge = format!("X: {}\r\n\r\n", "x".repeat(600_000));
     let mut replies = Vec::new();
     for message in [sent, sent, &huge, &other, alarm, alarm] {
-        // The end of a stream in memory never counts as heard.
+        // The end of an in-memory stream never counts as having seen the reply.
         let mut client = logged_in(&node.services).await;
         client
             .run("C: MAIL FROM:<user1@demo.test>\nS: 250 …\nC: RCPT TO:<user2@demo.test>\nS: 250 …")

@@ -24,7 +24,7 @@ pub(super) struct Mail {
     pub(super) is_reply: bool,
 }
 
-/// See the module. A node is an index into `mails` and `children`.
+/// The threads of one response. A node is an index into `mails` and `children`.
 pub(super) struct Forest {
     mails: Vec<Option<Mail>>,
     children: Vec<Vec<usize>>,
@@ -32,7 +32,7 @@ pub(super) struct Forest {
 }
 
 impl Forest {
-    /// Of what [`super::links::Links::into_parents`] gives. The threads ascend by date.
+    /// Builds the forest from the result of [`super::links::Links::into_parents`]. The threads ascend by date.
     pub(super) fn new(nodes: Vec<(Option<Mail>, Option<usize>)>) -> Self {
         let mut children = vec![Vec::new(); nodes.len()];
         for (node, (_, parent)) in nodes.iter().enumerate() {
@@ -92,7 +92,7 @@ impl Forest {
     /// Step 5: threads with the same subject become one.
     pub(super) fn gather_by_subject(&mut self) {
         let subjects: Vec<_> = self.roots.iter().map(|root| self.first_mail(*root).subject).collect();
-        // A missing message is the best to take the others in, and a reply the worst.
+        // As the root of a merge, prefer a missing message, and choose a reply last.
         let unfitness = |at: usize| self.mails[self.roots[at]].map(|mail| mail.is_reply);
         let mut takers = HashMap::new();
         for (at, subject) in subjects.iter().enumerate() {

@@ -9,7 +9,7 @@ use mailstore::ThreadKey;
 use super::super::super::limits::{THREAD_MISSING_MAX, THREAD_STEPS_MAX};
 use super::forest::Mail;
 
-/// See the module.
+/// The parent links between messages.
 #[derive(Default)]
 pub(super) struct Links {
     nodes: Vec<Node>,
@@ -50,7 +50,7 @@ impl Links {
             }
             last = Some(node);
         }
-        // What a message says of its own parent counts more than what others have said.
+        // A message's own references override those of other messages.
         self.nodes[own].parent = None;
         if let Some(parent) = last {
             self.link(parent, own);

@@ -1,4 +1,4 @@
-//! Threads that are too large for a transcript, and references that no mail program writes.
+//! Threads that are too large for a transcript, and references that no mail client writes.
 
 use std::ops::Range;
 
