@@ -1,4 +1,4 @@
-//! Keeps the disk budget of unfinished messages in step with the room on this node's shelves, and shows its use.
+//! Adjusts the disk budget for unfinished messages to the free space on this node's shelves, and exports its usage as metrics.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use net::budget::Uploads;
 use net::budget::limits::ROOM_EVERY;
 use node_base::worker::Worker;
 
-/// See the module.
+/// The worker that updates the upload budget.
 pub(crate) struct DiskWatch(pub(crate) Uploads, pub(crate) Arc<NodeContext>);
 
 impl Worker for DiskWatch {

@@ -1,6 +1,6 @@
 //! Collects the tables of all `limits.rs`, for `holdfast config show`.
 
-/// Every bound of the program, all its crates together.
+/// The limits of all crates of the program.
 #[must_use]
 pub fn every_limit() -> Vec<mail_model::Limit> {
     let tables = [

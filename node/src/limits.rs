@@ -2,45 +2,46 @@
 
 use std::time::Duration;
 
-/// Silence after which a client is asked for a sign of life; phones wake for each.
+/// TCP keepalive idle time. Each probe wakes a phone.
 pub const KEEPALIVE_AFTER: Duration = Duration::from_secs(120);
-/// Time between two such questions.
+/// Interval between keepalive probes.
 pub const KEEPALIVE_EVERY: Duration = Duration::from_secs(15);
-/// Questions without an answer after which a client is gone.
+/// Unanswered probes after which the connection is dropped.
 pub const KEEPALIVE_PROBES: u32 = 4;
 /// Connections for metrics at once.
 pub const METRICS_CONNECTIONS_MAX: usize = 16;
-/// Time between looks at what the metrics show as a level.
+/// Interval at which the gauges are updated.
 pub const GAUGES_EVERY: Duration = Duration::from_secs(5);
 /// How long a start waits for shelves that are slow to open.
 pub const SHELVES_AWAITED: Duration = Duration::from_secs(10);
-/// How long after the start of a node nothing is told of the others, which may be starting too.
+/// How long after startup a node emits no events about other nodes, which may be starting too.
 pub const EVENTS_SETTLE: Duration = Duration::from_secs(10);
-/// Time between looks at the other nodes and at the clock, for the journal.
+/// Interval at which the other nodes and the clock are checked for the journal.
 pub const OTHERS_EVERY: Duration = Duration::from_secs(1);
-/// How long the first look may hold up the start.
+/// How long the first lookup of the peers' addresses may delay startup.
 pub const PEERS_WITHIN: Duration = Duration::from_secs(5);
-/// How long shelves get at the start to say their levels, and then their nodes. One that does not is refused when it is opened.
+/// Timeout at startup for reading the shelves' levels, and again for their identities. An unsuitable shelf that times out is
+/// refused when it is opened.
 pub const SHELVES_SAY_WITHIN: Duration = Duration::from_secs(2);
-/// Pause between attempts to found the directory.
+/// Interval between attempts to bootstrap the directory.
 pub const FOUND_EVERY: Duration = Duration::from_millis(500);
-/// Time for what sessions have said of their deliveries to reach the groups, while a node stops.
+/// Shutdown timeout for closing the sessions' deliveries in their groups.
 pub const DELIVERIES_END_WITHIN: Duration = Duration::from_secs(1);
-/// How long the journal gets to take what is left to tell.
+/// Shutdown timeout for submitting pending events to the journal.
 pub const EVENTS_END_WITHIN: Duration = Duration::from_secs(1);
-/// How long groups get to be led from elsewhere, and replicas to end.
+/// Shutdown timeout for transferring leadership and stopping the replicas.
 pub const GROUPS_END_WITHIN: Duration = Duration::from_secs(6);
-/// How long requests of other nodes get to be answered.
+/// Shutdown timeout for answering the requests of other nodes.
 pub const TRANSPORT_END_WITHIN: Duration = Duration::from_secs(2);
-/// How long calls that hang hold up the end of a process whose node has stopped.
+/// How long hung calls may delay the exit after the node has stopped.
 pub const RUNTIME_END_WITHIN: Duration = Duration::from_millis(200);
-/// The process is gone after this, whatever hangs.
+/// The process exits after this time, even if something hangs.
 pub const STOP_WITHIN: Duration = Duration::from_secs(25);
 
-/// File descriptors that all but connections of mail clients needs.
+/// File descriptors for everything except mail client connections.
 const DESCRIPTORS_BESIDE: u64 = 16_384;
 
-/// File descriptors that a node wants that may have so many connections of mail clients; each may need two.
+/// File descriptors that a node needs for this many mail client connections. Each may need two.
 #[must_use]
 pub const fn descriptors_wanted(connections_max: u32) -> u64 {
     2 * connections_max as u64 + DESCRIPTORS_BESIDE

@@ -23,7 +23,7 @@ const KNOWN: u32 = mail_model::Level::KNOWN.0;
 
 /// One node of a Holdfast mail cluster.
 ///
-/// Runs until SIGTERM or SIGINT. Writes what happens to standard error; RUST_LOG chooses what, as in RUST_LOG=debug.
+/// Runs until SIGTERM or SIGINT. Logs to standard error; RUST_LOG sets the log level, as in RUST_LOG=debug.
 #[derive(Parser)]
 #[command(
     name = "holdfast-node",
@@ -38,37 +38,37 @@ struct Arguments {
     /// The cluster file
     #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
     config: Option<PathBuf>,
-    /// Which node of it this is
+    /// The name of this node in the cluster file
     #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
     node: Option<String>,
-    /// Make the shelves of this node, once in its life, and end; in a restored cluster, fill them from the backup
+    /// Create this node's shelves (once only) and exit; in a restored cluster, fill them from the backup
     #[arg(long)]
     init_shelves: bool,
-    /// Run as an older program would that knows levels up to this one: to try an upgrade out
+    /// Act as an older version that supports levels up to this one, to test an upgrade
     #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(KNOWN)), default_value_t = KNOWN)]
     knows_level: u32,
-    /// Let the node's key age by a clock that is so many days ahead: to try a renewal out
+    /// Age the node's key by this many days, to test its renewal
     #[arg(long, value_name = "DAYS", hide = true, default_value_t = 0)]
     key_clock_ahead: u16,
-    /// Write what happens as lines of JSON
+    /// Log as lines of JSON
     #[arg(long)]
     json_log: bool,
-    /// Write every bound of this program as JSON, and end
+    /// Print all limits of this program as JSON and exit
     #[arg(long, exclusive = true)]
     limits: bool,
-    /// Write the page of the manual, and end
+    /// Print the man page and exit
     #[arg(long, exclusive = true)]
     man: bool,
-    /// For holdfast backup check --key: read a request as JSON, replay the backup, write the findings as JSON, and end
+    /// For holdfast backup check --key: read a JSON request, replay the backup, print the findings as JSON and exit
     #[arg(long, exclusive = true, hide = true)]
     check_backup: bool,
-    /// For holdfast backup restore --cluster: read a request as JSON, write what the backup has as JSON, and end
+    /// For holdfast backup restore --cluster: read a JSON request, print what the backup has as JSON and exit
     #[arg(long, exclusive = true, hide = true)]
     survey_backup: bool,
 }
 
-/// Allocations of RocksDB go here too. The GNU allocator takes a lock for each arena, which is a fifth of what a delivery
-/// costs, or else many arenas, between which write buffers and bodies wander from thread to thread.
+/// RocksDB also allocates through jemalloc. The GNU allocator either takes a lock per arena, which is a fifth of the cost of a
+/// delivery, or uses many arenas, between which write buffers and bodies migrate from thread to thread.
 #[global_allocator]
 static ALLOCATOR: Jemalloc = Jemalloc;
 
@@ -135,7 +135,7 @@ fn survey_backup() -> anyhow::Result<()> {
 }
 
 fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
-    // Whatever asks for "the" provider gets this one; the second call of a process would be a mistake of ours.
+    // Sets the default crypto provider. Only a second call in the process would fail, which would be our bug.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     if arguments.check_backup {
         return check_backup().map(|()| Ending::Stop);
@@ -161,7 +161,7 @@ fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
 }
 
 fn trace(as_json: bool, for_journal: bool) {
-    // openraft warns twice a second for each replica that is away; that a node or shelf is away is said once by us.
+    // openraft warns twice a second for each unreachable replica. We log an unreachable node or shelf once instead.
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("info,openraft=error"));
     let writer = if for_journal {
         BoxMakeWriter::new(Journal)
@@ -172,15 +172,15 @@ fn trace(as_json: bool, for_journal: bool) {
     if as_json {
         lines.json().init();
     } else if for_journal {
-        // It has the time of each line.
+        // The systemd journal adds its own timestamps.
         lines.with_ansi(false).without_time().init();
     } else {
         lines.with_ansi(false).init();
     }
 }
 
-/// Whether standard error goes to systemd's journal. A shell that was started by systemd hands the variable on, but has
-/// another standard error.
+/// Whether standard error goes to the systemd journal. A shell started by systemd passes the variable on, but has a different
+/// standard error.
 fn is_read_by_journal() -> bool {
     let journal = env::var("JOURNAL_STREAM").ok();
     journal.is_some_and(|journal| {
@@ -188,7 +188,7 @@ fn is_read_by_journal() -> bool {
     })
 }
 
-/// How a line for the journal begins (sd-daemon(3)).
+/// The priority prefix of a journal line (sd-daemon(3)).
 fn priority(level: Level) -> &'static str {
     match level {
         Level::ERROR => "<3>",
@@ -198,7 +198,7 @@ fn priority(level: Level) -> &'static str {
     }
 }
 
-/// Writes to standard error what the journal is to file by its priority.
+/// Writes to standard error with the priority prefixes of the systemd journal.
 struct Journal;
 
 /// One line of that priority.
@@ -218,7 +218,7 @@ impl MakeWriter<'_> for Journal {
 
 impl Write for JournalLine {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        // At one go: other threads write, too.
+        // Use a single write, because other threads write too.
         io::stderr().write_all(&[self.0.as_bytes(), line].concat())?;
         Ok(line.len())
     }

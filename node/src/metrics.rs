@@ -1,5 +1,5 @@
-//! What is counted, in Prometheus form at `/metrics`, and whether the node is well, at `/healthz`: plain HTTP for the
-//! machine itself or a network that the operator trusts.
+//! Serves Prometheus metrics at `/metrics` and a health check at `/healthz`. It uses plain HTTP, for localhost or a trusted
+//! network.
 //!
 //! Must not know: who reads it.
 
@@ -55,17 +55,17 @@ impl Worker for Shown {
 }
 
 impl Metrics {
-    /// Becomes the recorder of this process, once.
+    /// Installs the global recorder. Call it once.
     pub(crate) fn install() -> anyhow::Result<Self> {
         let handle = PrometheusBuilder::new().install_recorder().context("set up metrics")?;
         describe_gauge!("holdfast_connections", "connections of mail clients that are open");
         describe_counter!(
             "holdfast_connections_total",
-            "connections of mail clients that were taken"
+            "connections of mail clients that were accepted"
         );
         describe_counter!(
             "holdfast_connections_refused_total",
-            "connections for which there was no room"
+            "connections refused at the connection limit"
         );
         describe_counter!(
             "holdfast_proxy_headers_refused_total",
@@ -73,7 +73,7 @@ impl Metrics {
         );
         describe_counter!(
             "holdfast_accept_errors_total",
-            "connections that the system did not hand over"
+            "connections that failed in accept"
         );
         describe_counter!(
             "holdfast_no_space_total",
@@ -85,7 +85,7 @@ impl Metrics {
         );
         describe_counter!(
             "holdfast_dns_limited_total",
-            "queries over UDP whose network had used up its allowance"
+            "queries over UDP whose network was over its rate limit"
         );
         describe_gauge!(
             "holdfast_floating_addresses_held",
@@ -134,7 +134,7 @@ impl Metrics {
         describe_gauge!("holdfast_groups", "groups of the cluster, the system group included");
         describe_gauge!(
             "holdfast_certificate_end_seconds",
-            "when a certificate ends that this process uses, in seconds since 1970"
+            "expiry of a certificate that this process uses, in seconds since 1970"
         );
         describe_gauge!(
             "holdfast_certificate_ordered",
@@ -146,7 +146,7 @@ impl Metrics {
         );
         describe_gauge!("holdfast_uptime_seconds", "time since this process began to serve");
         describe_gauge!("holdfast_build_info", "1, with the version of the program");
-        describe_counter!("holdfast_logins_total", "passwords that were looked at, by outcome");
+        describe_counter!("holdfast_logins_total", "password checks, by outcome");
         describe_counter!(
             "holdfast_recipients_total",
             "recipients of mail that came in, by protocol and outcome"
@@ -163,7 +163,7 @@ impl Metrics {
             "holdfast_delivery_log_lost_total",
             "lines of the delivery log that could not be written"
         );
-        // What has not happened yet is zero, not absent: a rule that waits for the first one would miss it.
+        // Initialize counters to zero. If they were absent, an alert rule would miss the first increment.
         for outcome in LOGIN_OUTCOMES {
             counter!("holdfast_logins_total", "outcome" => outcome).increment(0);
         }
@@ -180,11 +180,11 @@ impl Metrics {
         );
         describe_counter!(
             "holdfast_events_total",
-            "events that this node told the journal, by kind"
+            "events that this node submitted to the journal, by kind"
         );
         describe_counter!(
             "holdfast_events_lost_total",
-            "events for which there was no room while the journal took none"
+            "events dropped because the buffer was full while the journal was unavailable"
         );
         describe_histogram!(
             "holdfast_node_silence_seconds",
@@ -207,7 +207,7 @@ impl Metrics {
         Shown { handle, status }
     }
 
-    /// Answers on one port until the node stops.
+    /// Serves one port until the node stops.
     pub(crate) async fn run(self: Arc<Self>, status: Arc<NodeStatus>, admission: Admission, mut acceptor: Acceptor) {
         let handle = self.handle.clone();
         let router = Router::new()
@@ -266,7 +266,7 @@ fn describe_screening() {
 fn describe_deleted() {
     describe_counter!(
         "holdfast_deleted_dropped_total",
-        "deleted messages that groups led here keep no longer: for their age, or early for room"
+        "deleted messages purged by groups led here: by age, or early to free space"
     );
     for reason in DROP_REASONS {
         counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(0);
@@ -336,7 +336,7 @@ async fn all(State(shown): State<Shown>) -> impl IntoResponse {
         .iter()
         .map(|shelf| shelf.name.clone())
         .collect();
-    // The recorder forgets nothing, and the last values of a removed shelf would keep its alerts firing.
+    // The recorder never drops a series, and the last values of a removed shelf would keep its alerts firing.
     let is_current = |line: &&str| {
         let shelf = line
             .strip_prefix("holdfast_shelf_")
@@ -354,7 +354,7 @@ async fn health(State(shown): State<Shown>) -> impl IntoResponse {
     }
 }
 
-/// Puts the levels down as they are now.
+/// Sets the gauges to their current values.
 #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
 fn show(status: &NodeStatus) {
     let report = status.report();

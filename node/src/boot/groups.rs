@@ -1,4 +1,4 @@
-//! The groups as this node takes part in them: the transport to the other nodes, and the founding of a new cluster.
+//! This node's part in the groups: the transport to the other nodes, and the bootstrap of a new cluster.
 
 use std::sync::Arc;
 
@@ -19,12 +19,12 @@ use tokio::time::{sleep, timeout};
 use super::setup::{Setup, node_socket};
 use crate::limits::{FOUND_EVERY, PEERS_WITHIN};
 
-/// The version of a cluster that this program founds (DESIGN D21).
+/// The version of a cluster that this program bootstraps (DESIGN D21).
 const CLUSTER_VERSION: u32 = 1;
-/// What the key of stateless resets is derived for.
+/// The key derivation context for QUIC stateless resets.
 const RESET_KEY_CONTEXT: &str = "holdfast 2026-11 quic stateless reset";
 
-/// Knows the groups, runs nothing yet.
+/// Creates the replicator with its groups, but starts nothing yet.
 pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
     let replicator = Replicator::new(ReplicatorConfig {
         node: setup.id(),
@@ -85,15 +85,15 @@ fn reset_key(setup: &Setup) -> anyhow::Result<[u8; 32]> {
     Ok(blake3::derive_key(RESET_KEY_CONTEXT, secret))
 }
 
-/// Lets the groups look after themselves, and founds the directory.
+/// Starts the background maintenance of the groups, and bootstraps the directory.
 pub(crate) fn tend(setup: &Arc<Setup>, replicator: &NodeReplicator, directory: &Directory, workers: &Supervisor) {
     replicator.watch_peers();
     replicator.tend_logs(LOG_KEEP_BYTES);
     workers.start(Founder(setup.clone(), directory.clone()));
 }
 
-/// Enters nodes, shelves and groups into a new directory. Every node does this: a repetition changes nothing, and the node that
-/// founded the system group may be gone.
+/// Registers nodes, shelves and groups in a new directory. Every node does this, because it is idempotent and the node that
+/// bootstrapped the system group may be gone.
 struct Founder(Arc<Setup>, Directory);
 
 impl Worker for Founder {

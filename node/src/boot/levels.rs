@@ -1,4 +1,4 @@
-//! Whether this program knows the levels of what its node has stored. An older one ends before it changes anything.
+//! Checks that this version supports the levels of the stored data. An older version exits before it changes anything.
 
 use anyhow::bail;
 use futures::future::join_all;
@@ -13,13 +13,13 @@ use crate::limits::SHELVES_SAY_WITHIN;
 /// Reads which levels the shelves may hold.
 ///
 /// # Errors
-/// When one may hold what this program does not know: names the release that does.
+/// A shelf may hold a level that this version does not support. The error names the release that does.
 pub(super) async fn ensure_shelves_are_known(setup: &Setup) -> anyhow::Result<()> {
     let read = setup.shelves().into_iter().map(|shelf| async move {
         let (name, dir) = (shelf.config.name, shelf.config.dir);
         let label = ShelfLabel::new(&name, 0);
         let reading = spawn_blocking(move || read_level(&label, &dir));
-        // What is wrong with a shelf is for its keeper.
+        // Other shelf errors are left to the shelf's keeper.
         let mark = timeout(SHELVES_SAY_WITHIN, reading).await.ok()?.ok()?.ok()?;
         (mark.level > setup.knows).then_some((name, mark))
     });
@@ -30,7 +30,7 @@ pub(super) async fn ensure_shelves_are_known(setup: &Setup) -> anyhow::Result<()
     Ok(())
 }
 
-/// That this program does not know the level of something, and what does.
+/// The error message for an unsupported level, with the release that supports it.
 pub(super) fn too_old(what: &str, mark: &LevelMark, knows: Level) -> String {
     let version = env!("CARGO_PKG_VERSION");
     format!("{what} is at {mark}: this is holdfast {version}, which knows levels up to {knows}")

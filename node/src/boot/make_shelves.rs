@@ -1,9 +1,9 @@
-//! `--init-shelves`: makes the shelves of this node with the replicas that the cluster was founded with, once.
+//! `--init-shelves`: creates this node's shelves and their initial replicas, once.
 //!
 //! Invariants
-//! - A node whose shelves were made never gets new ones by this: an empty directory then is a disk that is not mounted.
-//! - A shelf that was in use is no new one: replicas with the ids that the others would get may have voted.
-//! - What is there is not overwritten. An earlier attempt that was interrupted between two shelves is finished.
+//! - It never creates shelves for a node that already had them: an empty directory then means an unmounted disk.
+//! - A used shelf is never treated as new: replicas with the ids that the other shelves would get may have voted.
+//! - Nothing is overwritten. An earlier attempt that was interrupted between two shelves is completed.
 
 use std::fs::{self, DirBuilder};
 use std::io::ErrorKind;
@@ -36,7 +36,7 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
             setup.node.name
         );
     }
-    // Those of a cluster that was here before would be taken for this one's: ids begin anew.
+    // Views of an earlier cluster would be mistaken for this one's, because ids start over.
     match fs::remove_dir_all(setup.node.state_dir.join(VIEWS_DIR)) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error).context("remove old views"),
         _ => {}
@@ -46,7 +46,7 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     for dir in &setup.node.shelves {
         make(setup, dir, &pool).with_context(|| failed(dir))?;
     }
-    // A shelf keeps its marks on the others, too, so that they have to be there when the first is opened.
+    // A shelf also stores its marks on the other shelves, so all must exist before the first is opened.
     let (mut shelves, mut stores) = (Vec::new(), Vec::new());
     for dir in &setup.node.shelves {
         let shelf = open(setup, dir, &pool).with_context(|| failed(dir))?;
@@ -73,7 +73,7 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     state.note_shelves()
 }
 
-/// What the plan says that a shelf is.
+/// The identity of a shelf according to the plan.
 fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
     let Some(planned) = setup.shelf(dir.name.as_str()) else {
         bail!(
@@ -87,16 +87,16 @@ fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
     })
 }
 
-/// The shelf without replicas.
+/// Creates the shelf without replicas.
 fn make(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> {
     let identity = identity(setup, dir)?;
     if !dir.path.exists() {
         DirBuilder::new().recursive(true).mode(0o700).create(&dir.path)?;
     }
-    // The id is in this node's plan alone, so a shelf that has it was left by an attempt at just this.
+    // Only this node's plan has the id, so a shelf with that id is left from an earlier attempt.
     let label = ShelfLabel::new(dir.name.as_str(), 0);
     match shelf::read_identity(&label, &dir.path) {
-        Ok(found) if found == identity => tracing::info!(shelf = %dir.name, "going on with an earlier attempt"),
+        Ok(found) if found == identity => tracing::info!(shelf = %dir.name, "resuming an earlier attempt"),
         Err(error) if error.class() == ErrorClass::Newer => return Err(error.into()),
         _ => shelf::init(dir.name.as_str(), &dir.path, &identity, pool)?,
     }
@@ -113,7 +113,7 @@ fn open(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<Shel
     }
 }
 
-/// The replicas that it was founded with.
+/// Creates the shelf's initial replicas.
 fn add_replicas(setup: &Setup, shelf: &Shelf, identity: ShelfIdentity) -> anyhow::Result<Vec<ReplicaStore>> {
     let there = shelf.replicas()?;
     let store = |(replica, group)| match there.iter().any(|info| info.id == replica) {

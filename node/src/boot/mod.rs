@@ -1,9 +1,9 @@
-//! From the command line to a node that serves, and back: boot and shutdown, each in order on one page.
+//! Startup and shutdown of a node, each in order in one function.
 //!
 //! Invariants
-//! - Ports are taken before shelves are opened, so that a mistake is told at once; nobody is let in before everything
-//!   below is there.
-//! - At the stop, sessions end before groups, groups before shelves; whatever hangs, the process ends in time.
+//! - Ports are bound before shelves are opened, so that a mistake is reported at once. No client is accepted before all lower
+//!   layers are ready.
+//! - At shutdown, sessions end before groups, and groups before shelves. The process exits in time even if something hangs.
 //!
 //! Must not know: protocols, what commands of groups mean.
 
@@ -67,7 +67,7 @@ use crate::listener::{Listeners, MailTls};
 use crate::metrics::Metrics;
 use crate::status::NodeStatus;
 
-/// Makes the shelves of node `name`, once in its life. Blocks.
+/// Creates the shelves of node `name`. This is done only once per node. Blocks.
 ///
 /// # Errors
 /// When they were made before, or something is in the way.
@@ -75,17 +75,17 @@ pub fn make_shelves(file: &Path, name: &str) -> anyhow::Result<()> {
     make_shelves::make_shelves(&Setup::load(file, name, Level::KNOWN)?)
 }
 
-/// Why a node ended in order.
+/// Why a node shut down cleanly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// It was told to stop.
+    /// A stop was requested.
     Stop,
-    /// It is to be started again, with the program that is installed by then.
+    /// A restart was requested, with the version that is installed by then.
     Restart,
 }
 
 impl Ending {
-    /// What the process ends with. Whoever watches over it has to take a restart for a failure: only then it is started again.
+    /// The exit status. A restart must look like a failure, because the service manager restarts the process only then.
     #[must_use]
     pub fn status(self) -> u8 {
         match self {
@@ -96,16 +96,16 @@ impl Ending {
     }
 }
 
-/// The cluster has removed this node, or no longer takes its key.
+/// The cluster has removed this node, or no longer accepts its key.
 #[derive(Debug, thiserror::Error)]
 pub enum Removed {
-    /// The directory has said so of the node with this name.
+    /// The directory confirms the removal of the node with this name.
     #[error(
         "node {0} was removed from the cluster. Its data is not deleted. To use this machine again, empty its state \
          directory and shelves, and run holdfast node add"
     )]
     Certainly(String),
-    /// Only a peer says so, and it may be in the wrong hands.
+    /// Only a peer reports it, and that peer may be compromised.
     #[error(
         "node {name} was removed from the cluster, says node {peer}, and no other node answers it. Its data is not \
          deleted. If no administrator has removed, replaced or refused {name}, start it again"
@@ -127,13 +127,13 @@ pub enum Removed {
         name: String,
         /// That peer.
         peer: String,
-        /// How it gets a key that counts.
+        /// How to get a valid key.
         remedy: String,
     },
 }
 
 impl Removed {
-    /// What the process ends with, so that systemd does not start it again: `EX_CONFIG` of sysexits.h.
+    /// The exit status that stops systemd from restarting the node: `EX_CONFIG` of sysexits.h.
     pub const STATUS: u8 = 78;
 
     fn new(node: &NodeConfig, peer: Option<(String, Refusal)>) -> Self {
@@ -149,13 +149,13 @@ impl Removed {
     }
 }
 
-/// Runs node `name` until it is told to stop by SIGTERM or SIGINT, or to restart by an administrator, as a program that knows levels
-/// up to `knows`. Its key counts as older by `key_ahead`.
+/// Runs node `name` until SIGTERM, SIGINT or an administrator's restart request. It supports levels up to `knows`, and treats its
+/// key as older by `key_ahead`.
 ///
 /// # Errors
 /// When it cannot start, is [`Removed`], or meets a level that it does not know.
 pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<Ending> {
-    // First of all: without a handler this signal ends the process.
+    // Install this first: without a handler, SIGHUP terminates the process.
     let hangup = signal(SignalKind::hangup())?;
     let setup = Arc::new(Setup::load(file, name, knows)?);
     let mut state = StateDir::lock(&setup.node.state_dir)?;
@@ -188,7 +188,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
 
     let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
     let replicator = groups::replicator(&setup);
-    // Until the worker for the backup has read how far the groups are archived.
+    // Retain all logs until the backup worker has read how far the groups are archived.
     replicator.hold_all_logs();
     // Before its replicas run, a node asks the others what they saw from them.
     let transport = groups::connect(&setup, &replicator, &supervisor).await?;
@@ -300,7 +300,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     ending
 }
 
-/// Begins to keep the shelves, and waits a while until they are in use. A node without any serves what the others hold.
+/// Starts managing the shelves, and waits a while for them to come into use. A node without any serves data from the other nodes.
 async fn keep_shelves(
     setup: &Setup,
     pool: &SharedPool,
@@ -327,7 +327,7 @@ async fn keep_shelves(
     setup.shelves().into_iter().for_each(|shelf| kept.keep(shelf));
     shelves::looked_at(&kept, SHELVES_AWAITED).await;
     let is_alone = setup.machines.now().nodes.len() == 1;
-    // After a misread the next opening succeeds.
+    // After a transient read error, the next attempt to open succeeds.
     if is_alone && kept.iter().all(|shelf| shelf.is_out_of_use()) && !shelves::any_opens(&kept, SHELVES_AWAITED).await {
         let reasons = kept
             .iter()
@@ -343,7 +343,7 @@ async fn keep_shelves(
     Ok(kept)
 }
 
-/// Lets go of everything, top down, each step within its own time.
+/// Shuts all layers down from the top, each with its own timeout.
 async fn shut_down(
     sessions: &TaskTracker,
     floating: Option<Arc<Floating>>,
@@ -363,7 +363,7 @@ async fn shut_down(
     if let Some(floating) = floating {
         floating.leave().await;
     }
-    // What sessions have said at last: an open delivery would swallow the next message that is like it.
+    // Close the sessions' last deliveries: an open delivery would make the next identical message look like a duplicate.
     let closer = DeliveryCloser::new(delivery.store.clone());
     let hits = timeout(
         DELIVERIES_END_WITHIN,
@@ -374,7 +374,7 @@ async fn shut_down(
         tracing::warn!("some deliveries stay open");
     }
     delivery.delivery_log.flush().await;
-    // What is left after that is told at the next start.
+    // Any remaining events are submitted at the next start.
     let _ = timeout(EVENTS_END_WITHIN, journal.told()).await;
     if timeout(GROUPS_END_WITHIN, replicator.stop()).await.is_err() {
         tracing::warn!("some groups did not end in time");
@@ -385,18 +385,18 @@ async fn shut_down(
     shelves::close(shelves).await;
 }
 
-/// From now on the process has this long; what hangs is left behind.
+/// Starts the shutdown deadline, after which the process exits even if something hangs.
 fn end_in_time() {
     let wait = move || {
         std::thread::sleep(STOP_WITHIN);
         tracing::error!("node did not stop in time, and ends as if it were killed");
         std::process::exit(1);
     };
-    // Without the thread, whoever sent the signal has to end it.
+    // If the thread cannot be spawned, the sender of the signal has to kill the process.
     let _ = std::thread::Builder::new().name("stop-deadline".to_owned()).spawn(wait);
 }
 
-/// Connections and database files are all descriptors; the limit of a log-in shell is far too low for a node.
+/// Raises the open file limit. Connections and database files need far more descriptors than a login shell allows.
 fn raise_descriptors(connections_max: u32) {
     let needed = descriptors_wanted(connections_max);
     let raised = getrlimit(Resource::RLIMIT_NOFILE).and_then(|(soft, hard)| {
@@ -411,6 +411,6 @@ fn raise_descriptors(connections_max: u32) {
             tracing::warn!(limit, wanted = needed, "few open files are allowed; raise LimitNOFILE");
         }
         Ok(_) => {}
-        Err(error) => tracing::warn!(%error, "the limit of open files cannot be raised"),
+        Err(error) => tracing::warn!(%error, "failed to raise the open file limit"),
     }
 }

@@ -1,6 +1,6 @@
-//! Tells the journal which other nodes fall silent, and how the clock of this one is.
+//! Records in the journal which other nodes stop answering, and the state of this node's clock.
 //!
-//! Invariant: only a state that lasts makes an event, so one late answer makes none. Changes of leaders do not wait for this.
+//! Invariant: only a lasting state causes an event, so one late answer causes none. Leader failover does not wait for this.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,14 +14,14 @@ use tokio::time::sleep;
 
 use crate::limits::{EVENTS_SETTLE, OTHERS_EVERY};
 
-/// How things are outside the shelves of this node.
+/// The state of the other nodes and of the local clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Picture {
     silent: BTreeSet<NodeId>,
     clock: Option<String>,
 }
 
-/// What was told last, and what the last look showed.
+/// The last reported state, and the state at the previous check.
 #[derive(Default)]
 struct Told {
     told: Picture,
@@ -29,7 +29,7 @@ struct Told {
 }
 
 impl Told {
-    /// What to tell now: a node has been silent, or has answered, at two looks in a row.
+    /// Returns the changes to report: those seen in two consecutive checks.
     fn look(&mut self, now: Picture) -> (Vec<(NodeId, bool)>, Option<Option<String>>) {
         let lasts = |node: &&NodeId| self.before.silent.contains(*node) == now.silent.contains(*node);
         let changed = self.told.silent.symmetric_difference(&now.silent).filter(lasts);
@@ -41,7 +41,7 @@ impl Told {
                 self.told.silent.remove(node);
             }
         }
-        // What is said of a clock has its error in it, which is never twice the same.
+        // The clock message includes the offset, which always varies, so compare only its presence.
         let clock = (self.told.clock.is_some() != now.clock.is_some()
             && self.before.clock.is_some() == now.clock.is_some())
         .then(|| now.clock.clone());
@@ -53,7 +53,7 @@ impl Told {
     }
 }
 
-/// See the module.
+/// The worker that emits events about other nodes and the clock.
 pub(super) struct Others(pub(super) Arc<NodeContext>);
 
 impl Worker for Others {
@@ -61,7 +61,7 @@ impl Worker for Others {
 
     async fn work(&self) {
         let (local, journal) = (&self.0, &self.0.journal);
-        // Nodes that are started together do not hear each other at first.
+        // Nodes that start together cannot reach each other at first.
         sleep(EVENTS_SETTLE).await;
         let mut told = Told::default();
         loop {

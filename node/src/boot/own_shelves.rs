@@ -1,6 +1,6 @@
-//! Ends a node that runs on the machine of another one, as after `holdfast node restore` with a wrong name.
+//! Stops a node that runs on another node's machine, for example after `holdfast node restore` with a wrong name.
 //!
-//! Invariant: this comes before any port is opened. Peers that have seen the new key lock out the real node.
+//! Invariant: this runs before any port is opened, because peers that have seen the new key lock out the real node.
 
 use anyhow::bail;
 use futures::StreamExt;
@@ -12,7 +12,7 @@ use tokio::time::timeout;
 use super::setup::Setup;
 use crate::limits::SHELVES_SAY_WITHIN;
 
-/// Reads the identities of the shelves. One that is missing or cannot be read counts for neither side.
+/// Reads the identities of the shelves. Missing or unreadable shelves are ignored.
 ///
 /// # Errors
 /// When a shelf belongs to another node, and none to this one.

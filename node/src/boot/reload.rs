@@ -1,4 +1,4 @@
-//! Answers SIGHUP: the node reads its certificate for mail programs again.
+//! Handles SIGHUP: the node reloads its certificate for mail clients.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use tokio::signal::unix::Signal;
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
-/// See the module.
+/// The worker that reloads the certificate on SIGHUP.
 pub(super) struct Reload {
     pub(super) local: Arc<NodeContext>,
     pub(super) certificate: Arc<ServiceCertificate>,

@@ -1,6 +1,7 @@
-//! The part of `--init-shelves` for a cluster that is founded from a backup: it fills the founding replicas of this node.
+//! The part of `--init-shelves` for a cluster that is bootstrapped from a backup: it seeds this node's initial replicas.
 //!
-//! Invariant: the shelves count as made only after this, so no such replica ever runs empty. A repetition skips complete ones.
+//! Invariant: the shelves count as created only after this, so no such replica ever starts empty. A retry skips complete
+//! replicas.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -40,7 +41,7 @@ pub(super) fn fill(setup: &Setup, restored: &Restored, mut stores: Vec<ReplicaSt
             }
             anyhow::Ok(())
         };
-        // The end of the runtime waits for the scratch shelves.
+        // Dropping the runtime waits for the scratch shelves to close.
         let outcome = tokio::runtime::Runtime::new()?.block_on(seed);
         remove_scratch()?;
         let advice = || {

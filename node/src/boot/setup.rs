@@ -19,7 +19,7 @@ use shelf::ShelfConfig;
 
 use super::Removed;
 
-/// See the module.
+/// The configuration and identity that a node starts with.
 pub(crate) struct Setup {
     pub(crate) config: ClusterConfig,
     pub(crate) node: NodeConfig,
@@ -27,7 +27,7 @@ pub(crate) struct Setup {
     /// This node in the inventory, at the start.
     planned: NodeEntry,
     pub(crate) credentials: tls::Credentials,
-    /// What the node shows in place of the certificate in `credentials`.
+    /// The key that the node presents instead of the certificate in `credentials`.
     pub(crate) key: Arc<OwnKey>,
     pub(crate) machines: Arc<Machines>,
     /// The highest level that this program knows.
@@ -97,7 +97,7 @@ impl Setup {
         self.machines.shelf_config(&self.node, dir)
     }
 
-    /// Files of the state directory of which each shelf keeps a copy: what `holdfast node restore` makes a lost one from.
+    /// The files of the state directory that each shelf keeps a copy of. `holdfast node restore` rebuilds a lost one from them.
     ///
     /// # Errors
     /// When one cannot be read.
@@ -110,7 +110,7 @@ impl Setup {
         [PLAN_FILE, tls::AUTHORITY_FILE].into_iter().map(copy).collect()
     }
 
-    /// The shelves to keep: those that both the inventory and the cluster file name.
+    /// The shelves to manage: those in both the inventory and the cluster file.
     pub(crate) fn shelves(&self) -> Vec<ToKeep> {
         let to_keep = |dir: &ShelfDir| {
             Some(ToKeep {
@@ -121,7 +121,7 @@ impl Setup {
         self.node.shelves.iter().filter_map(to_keep).collect()
     }
 
-    /// The replicas that a shelf was founded with.
+    /// The initial replicas of a shelf.
     pub(crate) fn replicas_on(&self, shelf: ShelfId) -> impl Iterator<Item = (ReplicaId, GroupId)> {
         self.plan.groups.iter().flat_map(move |group| {
             let here = group.replicas.iter().filter(move |replica| replica.shelf == shelf);
@@ -129,7 +129,7 @@ impl Setup {
         })
     }
 
-    /// The groups as replication wants them.
+    /// The groups in the form that `replication` expects.
     pub(crate) fn groups(&self) -> Vec<GroupPlan> {
         let of_role = |group: &cluster_config::FoundedGroup, role| {
             let replicas = group.replicas.iter().filter(|replica| replica.role == role);
@@ -149,8 +149,8 @@ impl Setup {
     }
 }
 
-/// What to do about a file of the state directory that the founding made and this process, which runs as `user`, cannot
-/// read. Founding again is never it: that would be a second cluster.
+/// Advice for a bootstrap file in the state directory that this process, running as `user`, cannot read. It never suggests
+/// bootstrapping again, which would create a second cluster.
 fn advice(kind: Option<io::ErrorKind>, node: &NodeConfig, user: &str) -> String {
     let (name, dir) = (&node.name, node.state_dir.display());
     match kind {
@@ -175,8 +175,8 @@ fn user() -> String {
     user.map_or_else(|| id.to_string(), |user| user.name)
 }
 
-/// Where the transport between nodes binds: it has one socket, from which it also calls. With several addresses the
-/// socket takes all of IPv6 and IPv4, or all of IPv4 when nothing else is asked for.
+/// The bind address of the node transport, which uses one socket for incoming and outgoing traffic. With several addresses it
+/// binds the dual-stack wildcard, or the IPv4 wildcard if all of them are IPv4.
 pub(crate) fn node_socket(at: &ListenAt) -> SocketAddr {
     let address = match at.bind.as_slice() {
         [only] => *only,

@@ -1,9 +1,9 @@
-//! The state directory of a node as its process holds it: one process at a time, its pid, and the note that its shelves
-//! were made. The one place of the node that syncs files.
+//! The state directory of a node: its lock, the pid file, and the marker that the shelves were created. This is the only place in
+//! the node that syncs files.
 //!
 //! Invariants
-//! - Whoever holds a [`StateDir`] is the only process of this node.
-//! - The note is durable before the first start: from then on a shelf that is missing is lost, never new.
+//! - The process that holds a [`StateDir`] is the only process of this node.
+//! - The marker is durable before the first start. From then on, a missing shelf is lost, never new.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
@@ -25,7 +25,7 @@ pub(crate) struct StateDir {
 }
 
 impl StateDir {
-    /// Takes the directory for this process.
+    /// Locks the directory for this process.
     pub(crate) fn lock(dir: &Path) -> anyhow::Result<Self> {
         let path = dir.join(LOCK_FILE);
         let file = OpenOptions::new()
@@ -49,14 +49,14 @@ impl StateDir {
         }
     }
 
-    /// Writes the pid file. It goes with this value. Without it the node serves all the same: a full system disk is no
-    /// reason to leave good shelves unused.
+    /// Writes the pid file, which is removed on drop. A failure is not fatal: a full system disk is no reason to leave good
+    /// shelves unused.
     pub(crate) fn write_pid(&mut self) {
         let path = self.dir.join(PID_FILE);
         self.wrote_pid = true;
         if let Err(error) = fs::write(&path, format!("{}\n", std::process::id())) {
             tracing::warn!(path = %path.display(), %error, "the node serves without a pid file");
-            // Better none than that of an earlier process, or half of one.
+            // No pid file is better than a stale or partial one.
             let _ = fs::remove_file(&path);
         }
     }
@@ -66,7 +66,7 @@ impl StateDir {
         self.dir.join(SHELVES_MADE_FILE).exists()
     }
 
-    /// Notes, durably, that they were.
+    /// Durably records that the shelves were created.
     pub(crate) fn note_shelves(&self) -> anyhow::Result<()> {
         let path = self.dir.join(SHELVES_MADE_FILE);
         let write = || {
@@ -82,7 +82,7 @@ impl StateDir {
 impl Drop for StateDir {
     fn drop(&mut self) {
         if self.wrote_pid {
-            // A leftover pid file misleads nobody: whether a node runs is told by the lock.
+            // A leftover pid file is harmless: the lock shows whether a node is running.
             let _ = fs::remove_file(self.dir.join(PID_FILE));
         }
     }

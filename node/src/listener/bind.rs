@@ -1,4 +1,4 @@
-//! Taking ports and sockets, with errors that say what to do.
+//! Binds ports and sockets, with errors that say what to do.
 
 use std::io;
 use std::net::SocketAddr;
@@ -12,14 +12,14 @@ use tokio::net::{TcpListener, TcpSocket};
 
 use crate::limits::{KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES};
 
-/// A port that is taken and not open yet.
+/// A port that is bound but not listening yet.
 pub(crate) struct Bound {
     pub(crate) listener: Listener,
     address: SocketAddr,
     socket: TcpSocket,
 }
 
-/// Why a port cannot be had.
+/// Why a port cannot be bound.
 #[derive(Debug, thiserror::Error)]
 #[error("take the {} port {address}: {error}{}", listener.name(), advice(error))]
 pub(crate) struct BindError {
@@ -38,7 +38,7 @@ fn advice(error: &io::Error) -> &'static str {
 }
 
 impl Bound {
-    /// Takes a port.
+    /// Binds a port.
     pub(crate) fn take(listener: Listener, address: SocketAddr) -> Result<Self, BindError> {
         let failed = |error| BindError {
             listener,
@@ -54,7 +54,7 @@ impl Bound {
         })
     }
 
-    /// Opens it.
+    /// Starts listening.
     pub(crate) fn listen(self) -> Result<TcpListener, BindError> {
         let Self {
             listener,
@@ -69,7 +69,7 @@ impl Bound {
     }
 }
 
-/// Takes the UDP ports of the listener `dns`.
+/// Binds the UDP ports of the listener `dns`.
 pub(super) fn datagrams(at: &ListenAt) -> Result<Vec<Datagrams>, BindError> {
     let take = |address| {
         Datagrams::bind(address).map_err(|error| BindError {
@@ -89,16 +89,15 @@ fn socket(address: SocketAddr) -> io::Result<TcpSocket> {
     };
     socket.set_reuseaddr(true)?;
     if address.is_ipv6() {
-        // `::` is all of IPv6; IPv4 is asked for by 0.0.0.0.
+        // `::` means IPv6 only; IPv4 needs 0.0.0.0.
         setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
     }
-    // Each connection has this from its port. Who left without a word would hold on to what it had, such as a maildrop.
+    // Connections inherit these options. Without keepalive, a vanished client would keep its resources, such as a maildrop.
     setsockopt(&socket, sockopt::KeepAlive, &true)?;
     setsockopt(&socket, sockopt::TcpKeepIdle, &seconds(KEEPALIVE_AFTER))?;
     setsockopt(&socket, sockopt::TcpKeepInterval, &seconds(KEEPALIVE_EVERY))?;
     setsockopt(&socket, sockopt::TcpKeepCount, &KEEPALIVE_PROBES)?;
-    // The same for who left while something was on its way there, which keepalive does not see: the kernel would try for a quarter
-    // of an hour.
+    // Keepalive does not detect a client that vanishes with data in flight: the kernel would retransmit for 15 minutes.
     let gone_after = KEEPALIVE_AFTER + KEEPALIVE_EVERY * KEEPALIVE_PROBES;
     setsockopt(&socket, sockopt::TcpUserTimeout, &(seconds(gone_after) * 1_000))?;
     Ok(socket)

@@ -1,8 +1,8 @@
-//! The ports for mail: admission, whom a balancer connects for, TLS where it comes first, one task per session.
+//! The mail ports: admission, the PROXY protocol, implicit TLS, and one task per session.
 //!
 //! Invariants
-//! - A session that panics ends by itself; its ticket goes back like any other.
-//! - Behind a balancer, whatever counts or judges the client sees the address in the header, and never the balancer's.
+//! - A panic ends only its own session, and its ticket is released as usual.
+//! - Behind a load balancer, all limits and checks see the client address from the PROXY header, never the balancer's.
 
 use std::sync::Arc;
 
@@ -30,23 +30,23 @@ pub(crate) struct MailPorts {
     pub(crate) sessions: TaskTracker,
 }
 
-/// One of them.
+/// One mail port.
 #[derive(Clone, Copy)]
 struct Port {
-    /// What it is called in traces and metrics.
+    /// Its name in logs and metrics.
     name: &'static str,
     service: MailService,
 }
 
 impl Port {
-    /// Says why, where the client can read it.
+    /// Rejects a connection, with the reason unless the port uses implicit TLS.
     fn turn_away(self, stream: Stream, line: &str) {
         stream.turn_away(if self.service.is_secure { "" } else { line });
     }
 }
 
 impl MailPorts {
-    /// Takes connections until the node stops.
+    /// Accepts connections until the node stops.
     pub(crate) async fn run(self: Arc<Self>, service: MailService, mut acceptor: Acceptor) {
         let name = acceptor.name();
         let port = Port { name, service };
@@ -92,7 +92,7 @@ impl MailPorts {
         }
     }
 
-    /// A connection that a balancer made: from its header on it is that of the client.
+    /// Handles a connection from a load balancer. After the PROXY header, it counts as the client's.
     async fn proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
         let found = match &mut stream {
             Stream::Tcp(stream) => proxy::client(stream, balancer.ip()).await,
@@ -103,7 +103,7 @@ impl MailPorts {
             Err(ProxyError::Nothing) => return,
             Err(error) => {
                 metrics::counter!("holdfast_proxy_headers_refused_total", "listener" => port.name).increment(1);
-                tracing::warn!(listener = port.name, balancer = %balancer.ip(), %error, "a balancer is turned away");
+                tracing::warn!(listener = port.name, balancer = %balancer.ip(), %error, "rejected a connection: invalid PROXY header");
                 return port.turn_away(stream, port.service.wants_header());
             }
         };
@@ -134,14 +134,14 @@ impl MailPorts {
                 Connection::plain(ticket.guard(stream), peer, Some(self.tls.0.clone()))
             }
             Stream::Tcp(stream) => {
-                // Nobody waits for a turn: what costs is done at one go by the thread that has the client's hello, and the
-                // rest is waiting for the client, which must not hold up another one.
+                // Handshakes need no permit. The expensive part runs in one step on the thread that reads the ClientHello. The
+                // rest is waiting for the client, which must not block other clients.
                 let stream = ticket.guard(stream);
                 let secured = timeout(HANDSHAKE_WITHIN, Connection::secure(stream, peer, self.tls.0.clone()));
                 match secured.await {
                     Ok(Ok(connection)) => connection,
                     Ok(Err(error)) => return tracing::debug!(listener, %error, "TLS handshake failed"),
-                    Err(_) => return tracing::debug!(listener, "TLS handshake took too long"),
+                    Err(_) => return tracing::debug!(listener, "TLS handshake timed out"),
                 }
             }
         };
@@ -151,7 +151,7 @@ impl MailPorts {
     }
 }
 
-/// Runs a closure at the end, also of a panic.
+/// Runs a closure on drop, including during a panic.
 struct OnDrop<F: FnMut()>(F);
 
 impl<F: FnMut()> Drop for OnDrop<F> {
@@ -179,7 +179,7 @@ mod tests {
 
     use super::*;
 
-    /// Delivers a message to one who is there, and is refused another.
+    /// Delivers a message to an existing recipient, and is refused for another.
     const DELIVER: &str = r#"
 import smtplib, sys
 with smtplib.LMTP(sys.argv[1]) as client:
@@ -187,7 +187,7 @@ with smtplib.LMTP(sys.argv[1]) as client:
     refused = client.sendmail("ann@example.org", ["user1@demo.test", "nobody@demo.test"], message)
     assert list(refused) == ["nobody@demo.test"] and refused["nobody@demo.test"][0] == 550, refused
 "#;
-    /// Is greeted under TLS.
+    /// Expects a greeting over TLS.
     const BE_GREETED: &str = r#"
 import socket, ssl, sys
 context = ssl._create_unverified_context()
@@ -258,7 +258,7 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
     lines = connection.makefile("rb")
     assert lines.readline().startswith(b"220 ") and lines.readline().startswith(b"500 ")
 "#;
-    /// Fills three places, and goes on connecting.
+    /// Fills three connection slots, and keeps connecting.
     const DISPLACE: &str = r#"
 import socket, ssl, sys
 IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])

@@ -1,12 +1,11 @@
-//! The ports of a node: taken at the start, opened when everything behind them is there, and the connections that come
-//! in by them.
+//! The ports of a node and their incoming connections. Ports are bound at startup, and listen once their services are ready.
 //!
 //! Invariants
-//! - A port is opened only by what really serves it; one that is taken is a clear error before anything else starts.
-//! - Connections are bounded in total, per network and per account, handshakes in time; accepting never spins.
-//! - When the node stops, nothing is accepted any more.
+//! - Only the service behind a port makes it listen. A port that is in use causes a clear error before anything else starts.
+//! - Connections are limited in total, per network and per account. Handshakes have a timeout. The accept loop never spins.
+//! - A stopping node accepts no more connections.
 //!
-//! Must not know: what is said on a connection.
+//! Must not know: the protocols on a connection.
 
 mod bind;
 mod mail;
@@ -36,7 +35,7 @@ use crate::limits::METRICS_CONNECTIONS_MAX;
 use crate::metrics::Metrics;
 use crate::status::NodeStatus;
 
-/// TLS as mail clients are met with.
+/// The TLS configuration for mail clients.
 #[derive(Clone)]
 pub(crate) struct MailTls(Arc<ServerConfig>);
 
@@ -46,7 +45,7 @@ impl MailTls {
     }
 }
 
-/// The ports of this node, except that for other nodes, and the socket for LMTP, taken and not open yet.
+/// This node's ports (except the one for other nodes) and the LMTP socket, bound but not listening yet.
 pub(crate) struct Listeners {
     bound: Vec<Bound>,
     /// The UDP ports of the listener `dns`.
@@ -55,7 +54,7 @@ pub(crate) struct Listeners {
 }
 
 impl Listeners {
-    /// Takes them.
+    /// Binds all ports.
     pub(crate) fn bind(node: &NodeConfig) -> anyhow::Result<Self> {
         let over_tcp = node
             .listeners
@@ -77,7 +76,7 @@ impl Listeners {
         })
     }
 
-    /// Opens them. Sessions run under `sessions`.
+    /// Starts listening on all ports. Sessions run under `sessions`.
     pub(crate) fn serve(
         self,
         (context, servers): (&Arc<SessionContext>, MailServers),

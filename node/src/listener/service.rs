@@ -1,4 +1,4 @@
-//! What is spoken on the ports for mail.
+//! The protocols of the mail ports.
 
 use std::sync::Arc;
 
@@ -17,16 +17,16 @@ enum Protocol {
     Pop3,
 }
 
-/// What is spoken on one port.
+/// The protocol of one port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct MailService {
     protocol: Protocol,
-    /// Whether TLS comes first.
+    /// Whether the port uses implicit TLS.
     pub(crate) is_secure: bool,
 }
 
 impl MailService {
-    /// LMTP, as a unix socket has it.
+    /// LMTP, as served on a Unix socket.
     pub(crate) const LMTP: Self = Self::clear(Protocol::Smtp(Profile::Lmtp));
 
     const fn clear(protocol: Protocol) -> Self {
@@ -39,7 +39,7 @@ impl MailService {
         Self { protocol, is_secure }
     }
 
-    /// What a listener for mail speaks; `None` for the others.
+    /// The service of a mail listener, or `None` for other listeners.
     pub(crate) fn of(listener: Listener) -> Option<Self> {
         Some(match listener {
             Listener::Smtp => Self::clear(Protocol::Smtp(Profile::Smtp)),
@@ -55,12 +55,12 @@ impl MailService {
         })
     }
 
-    /// Whether only clients that the operator named may come.
+    /// Whether only clients from configured networks may connect.
     pub(crate) fn is_for_named_networks(self) -> bool {
         self.protocol == Protocol::Smtp(Profile::Lmtp)
     }
 
-    /// What a client is told that finds no room, in clear.
+    /// The plaintext reply when the connection limit is reached.
     pub(crate) fn busy(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.3.2 too many connections, try again later\r\n",
@@ -69,7 +69,7 @@ impl MailService {
         }
     }
 
-    /// What a balancer is told that does not name its client, in clear.
+    /// The plaintext reply to a load balancer that sends no valid PROXY header.
     pub(crate) fn wants_header(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.7.0 this network has to send a PROXY header of version 2\r\n",

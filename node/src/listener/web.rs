@@ -1,4 +1,4 @@
-//! The ports for HTTP and HTTPS: admission, whom a balancer connects for, one task per connection.
+//! The HTTP and HTTPS ports: admission, the PROXY protocol, and one task per connection.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ pub(super) struct WebPorts {
 }
 
 impl WebPorts {
-    /// Takes connections until the node stops.
+    /// Accepts connections until the node stops.
     pub(super) async fn run(self: Arc<Self>, listener: Listener, mut acceptor: Acceptor) {
         while let Some((Stream::Tcp(stream), peer)) = acceptor.next().await {
             match self.admission.admit_unnamed() {
@@ -36,7 +36,7 @@ impl WebPorts {
                 Ok(named) => named,
                 Err(ProxyError::Nothing) => return,
                 Err(error) => {
-                    tracing::warn!(listener = listener.name(), balancer = %client, %error, "a balancer is turned away");
+                    tracing::warn!(listener = listener.name(), balancer = %client, %error, "rejected a connection: invalid PROXY header");
                     return count("holdfast_proxy_headers_refused_total", listener);
                 }
             };

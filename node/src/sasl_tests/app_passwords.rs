@@ -1,11 +1,11 @@
-//! App passwords in mail programs.
+//! App passwords in mail clients.
 
 use directory::{AddAppPassword, Read, RemoveAppPasswords};
 use node_testing::{PASSWORD, TestServices, node_with_scram};
 
 use super::{PROTOCOLS, Protocol, Talk, WRONG, change, record};
 
-/// Gives `user1` one.
+/// Creates an app password for `user1`.
 async fn make(services: &TestServices, name: &str) -> String {
     let account = record(services, "user1").await.account;
     let known = services.directory.account(account, Read::Fresh).await.unwrap().unwrap();

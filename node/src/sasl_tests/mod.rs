@@ -25,7 +25,7 @@ const SCRAM_PLUS: &str = "SCRAM-SHA-256-PLUS";
 const PROTOCOLS: [Protocol; 3] = [Protocol::Imap, Protocol::Pop3, Protocol::Smtp];
 
 impl Protocol {
-    /// Its own of three texts.
+    /// Picks this protocol's text out of three.
     fn pick(self, texts: [&str; 3]) -> &str {
         texts[self as usize]
     }
@@ -45,7 +45,7 @@ impl Talk {
         talk
     }
 
-    /// From elsewhere. It can start TLS.
+    /// Connects from an untrusted network. The client can start TLS.
     async fn foreign(protocol: Protocol, services: &TestServices, tls: &TestTls) -> Self {
         Self::greeted(protocol, services, Peer::Ip([192, 0, 2, 7].into()), Some(tls)).await
     }
@@ -154,12 +154,12 @@ impl Talk {
         Ok(())
     }
 
-    /// POP3 gives the maildrop back before it answers.
+    /// POP3 releases the maildrop before it replies.
     async fn quit(mut self) {
         self.client.ask(self.protocol.pick(["a LOGOUT", "QUIT", "QUIT"])).await;
     }
 
-    /// The line that refuses a log-in for good with this text.
+    /// The permanent login failure reply with this text.
     fn denial(&self, text: &str) -> String {
         let code = ["a NO [AUTHENTICATIONFAILED]", "-ERR [AUTH]", "535 5.7.8"];
         format!("{} {text}", self.protocol.pick(code))

@@ -1,4 +1,4 @@
-//! Three nodes in one process, the unit file, and the rules of the house.
+//! Integration tests: three nodes in one process, the systemd unit file, and the repository's conventions.
 
 mod three_nodes;
 mod tidy;

@@ -1,5 +1,5 @@
-//! The parts below the sessions together: three nodes with RocksDB shelves, QUIC between them, mail delivered at one node
-//! and read at another, while a third goes away and comes back.
+//! Tests the layers below the sessions together: three nodes with RocksDB shelves and QUIC. Mail is delivered at one node and
+//! read at another, while a third goes down and comes back.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -204,7 +204,7 @@ impl Cluster {
         }
     }
 
-    /// Takes a node away without a word to the others.
+    /// Disconnects a node without notifying the others.
     async fn cut_off(&self, node: Node) {
         node.transport.close(Duration::ZERO).await;
         node.replicator.stop().await;

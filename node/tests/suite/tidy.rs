@@ -1,5 +1,5 @@
-//! The rules of the house that no compiler knows: arrows between crates, what each may depend on, licences, and how
-//! files look. What it says about a rule is in ARCHITECTURE.md; the list of licences is in deny.toml.
+//! Checks conventions that the compiler cannot: dependencies between crates and on third parties, licences, and file layout.
+//! ARCHITECTURE.md explains the rules; deny.toml lists the licences.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -116,7 +116,7 @@ const SERVICE_ARROWS: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// Dependencies that one part of the house has to itself, and which crates that is.
+/// Dependencies that are reserved for certain crates, with those crates.
 const KEPT: &[(&str, &[&str])] = &[
     ("openraft", &["replication"]),
     ("openraft-rt-sim", &["replication", "chaos-tests"]),
@@ -194,7 +194,7 @@ const PURE: &[&str] = &[
 ];
 const IMPURE: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];
 
-/// Dependencies of which a second version would mean a second C build, or types that do not meet.
+/// Dependencies of which a second version would mean a second C build or incompatible types.
 const SINGLE: &[&str] = &[
     "aws-lc-rs",
     "aws-lc-sys",
@@ -232,7 +232,7 @@ fn root() -> PathBuf {
     node.parent().expect("the node crate is in the workspace").to_owned()
 }
 
-/// What cargo prints for the workspace, without asking anybody.
+/// Runs cargo offline on the workspace, and returns its output.
 fn cargo(arguments: &[&str]) -> String {
     let mut command = Command::new(env!("CARGO"));
     let output = command
@@ -292,14 +292,14 @@ fn built() -> BTreeSet<(String, String, String)> {
         .collect()
 }
 
-/// Files of the project: below the root, but for what tools leave there.
+/// All files below the project root, except tool output.
 fn files() -> Vec<PathBuf> {
     let (mut files, mut left) = (Vec::new(), vec![root()]);
     while let Some(dir) = left.pop() {
         for entry in fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             let name = path.file_name().unwrap().to_string_lossy().into_owned();
-            // In a work tree of its own, git has a file there.
+            // In a git worktree, `.git` is a file.
             if name == ".git" {
                 continue;
             }
@@ -427,7 +427,7 @@ fn every_dependency_has_a_licence_that_fits() {
     );
 }
 
-/// Whether an SPDX expression can be met with `allowed`; a slash is the old way to write OR. What cannot be read, cannot.
+/// Whether `allowed` satisfies an SPDX expression. A slash is the legacy spelling of OR. An unparsable expression fails.
 fn fits(expression: &str, allowed: &BTreeSet<&str>) -> bool {
     let spaced = expression.replace('/', " OR ").replace('(', " ( ").replace(')', " ) ");
     let words: Vec<&str> = spaced.split_whitespace().collect();
@@ -552,7 +552,7 @@ fn every_bound_is_shown_to_the_administrator() {
         let missing = declared.symmetric_difference(&named);
         findings
             .extend(missing.map(|name| format!("{path}: {name} stands above or in limits_table!, and not in both")));
-        // The tool shows its own by itself: the node does not know the tool.
+        // The tool lists its own limits, because the node does not depend on it.
         let shown = |name: &str| all.iter().any(|limit| limit.name.split('.').next() == Some(name));
         let unshown = declared
             .iter()
@@ -580,7 +580,7 @@ fn a_bound_that_its_table_leaves_out_is_found() {
 const BOUND_WORDS: &[&str] = &[
     "AFTER", "BYTES", "EVERY", "KEPT", "MAX", "MIN", "ONCE", "PER", "ROWS", "TRIED", "WITHIN",
 ];
-/// Numbers with such names that are none: formats and units lay them down, or other numbers do.
+/// Constants that are named like limits but are fixed by formats, units or other constants.
 const NO_BOUNDS: &[(&str, &[&str])] = &[
     ("cli/src/found/pki.rs", &["BACKDATED", "DAY"]),
     ("cli/src/found/recovery.rs", &["KEY_BYTES"]),

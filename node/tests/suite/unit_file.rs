@@ -1,4 +1,4 @@
-//! The unit file for systemd says what the program takes, grants what it asks for, and confines it as far as it goes.
+//! Checks that the systemd unit file matches the program's options, grants what it needs, and sandboxes it as far as possible.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -100,7 +100,7 @@ fn a_node_that_is_to_restart_and_one_that_cannot_start_are_started_again_for_eve
     assert_eq!(one("Restart"), "always");
     assert_eq!((Ending::Stop.status(), Ending::Restart.status()), (0, 75));
     assert_eq!(one("RestartPreventExitStatus"), node::boot::Removed::STATUS.to_string());
-    // Else systemd may take a status for no failure, or for a last one.
+    // Otherwise systemd may treat an exit status as success, or as final.
     for key in ["SuccessExitStatus", "RestartMode"] {
         assert!(!unit().contains_key(key), "{key}");
     }

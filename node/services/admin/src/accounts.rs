@@ -1,4 +1,4 @@
-//! Accounts: made whole, looked up by any of their addresses.
+//! Creates, changes and removes accounts. Any address of an account identifies it.
 
 use cluster_config::admin::{
     AccountMade, AccountRow, AddAccount, AddAddress, Done, ListAccounts, Page, RemoveAccount, RemoveAddress,
@@ -38,9 +38,9 @@ pub(super) async fn add(node: Node, call: AddAccount) -> Result<AccountMade, Fai
     let password = Secret::new(call.password.0);
     let (directory, store, auth) = (&node.directory, &node.store, &node.auth);
     let (account, group) = accounts::create(directory, store, auth, address, &password, call.quota_bytes).await?;
-    // Who changes the policy tells no account that is half made.
+    // A concurrent policy change skips accounts that are still being created.
     if let Err(error) = set_store_quota(&node, account).await {
-        tracing::warn!(%account, %error, "a policy that changed just now may not hold for a new account");
+        tracing::warn!(%account, %error, "failed to apply the current quota policy to a new account");
     }
     tracing::info!(%account, %group, "account made");
     Ok(AccountMade {
@@ -103,7 +103,7 @@ pub(super) async fn remove_address(node: Node, call: RemoveAddress) -> Result<Do
     Ok(Done {})
 }
 
-/// Tells the account's group the quota that the directory has for it.
+/// Copies the account's effective quota from the directory to its group.
 pub(super) async fn set_store_quota(node: &Node, account: AccountId) -> Result<(), Fail> {
     let directory = &node.directory;
     let policy = directory.policy(Read::Fresh).await?;
@@ -114,7 +114,7 @@ pub(super) async fn set_store_quota(node: &Node, account: AccountId) -> Result<(
     Ok(handle.set_quota(quota).await?)
 }
 
-/// The account that has an address.
+/// Finds the account that has this address.
 pub(super) async fn find(node: &Node, text: &str) -> Result<(AccountId, Account), Fail> {
     let directory = &node.directory;
     let address = address(text)?;

@@ -1,4 +1,4 @@
-//! Aliases, and who gets mail that nobody else gets.
+//! Aliases and catch-all addresses.
 
 use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
 use delivery::is_site;
@@ -29,7 +29,7 @@ pub(super) async fn list(node: Node, call: ListAliases) -> Result<Page<AliasRow>
     Ok(Page { rows, more: page.more })
 }
 
-/// A target as an administrator would write it.
+/// Formats a target as an administrator would write it.
 pub(super) async fn shown(node: &Node, target: &Target) -> Result<String, Fail> {
     let Target::Account(id) = target else {
         return Ok(target.to_string());
@@ -39,8 +39,8 @@ pub(super) async fn shown(node: &Node, target: &Target) -> Result<String, Fail> 
     Ok(primary.map_or_else(|| target.to_string(), ToString::to_string))
 }
 
-/// A target as an administrator wrote it. The address that an account is called by means the account, also when that is called
-/// otherwise one day; any other one means whoever has it.
+/// Parses a target. The primary address of an account refers to the account itself, even if it is renamed later. Any other
+/// address refers to its owner at the time of delivery.
 pub(super) async fn read(node: &Node, text: &str) -> Result<Target, Fail> {
     let address = address(text)?;
     let directory = &node.directory;
@@ -64,7 +64,7 @@ async fn read_all(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
     Ok(targets)
 }
 
-/// The targets of an alias or a forwarding. Those in other domains than ours are elsewhere.
+/// Parses the targets of an alias or a forwarding. Targets in other domains are remote.
 pub(super) async fn read_members(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
     let mut targets = Vec::with_capacity(texts.len());
     for text in texts {

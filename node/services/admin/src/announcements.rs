@@ -1,4 +1,4 @@
-//! Adds, lists and withdraws what the service page tells users.
+//! Adds, lists and withdraws the announcements on the service page.
 
 use cluster_config::admin::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
 use directory::{Announcement, Read};

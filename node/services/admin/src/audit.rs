@@ -1,12 +1,12 @@
-//! Writes each change that an administrator asks for into the journal, with the name in the certificate.
+//! Audit log: records each change that an administrator requests in the journal, with the name from the certificate.
 //!
-//! Invariant: only a call that certainly changed nothing is left out. A caller who hangs up is noted all the same.
+//! Invariant: a call is omitted only if it certainly changed nothing. It is recorded even if the caller disconnects.
 
 use cluster_config::admin::{Call, FailureKind};
 use node_base::events::{EventKind, Journal};
 use serde_json::Value;
 
-/// A change under way. It is noted when this is dropped.
+/// A change in progress. It is recorded on drop.
 pub(super) struct Audit {
     journal: Journal,
     administrator: String,
@@ -16,7 +16,7 @@ pub(super) struct Audit {
 }
 
 impl Audit {
-    /// `None` for a call that only asks.
+    /// Returns `None` for a read-only call.
     pub(super) fn begin<C: Call>(journal: &Journal, administrator: &str, call: &C) -> Option<Self> {
         C::IS_CHANGE.then(|| Self {
             journal: journal.clone(),
@@ -43,7 +43,7 @@ impl Drop for Audit {
     }
 }
 
-/// The name of a call and its fields. Values are written as JSON, so that none can pass for another line.
+/// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.
 fn described<C: Call>(call: &C) -> String {
     let mut words = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
     if let Ok(Value::Object(fields)) = serde_json::to_value(call) {

@@ -1,4 +1,4 @@
-//! The key of the cluster's CA, sealed: what an administrator who has the recovery key issues certificates with.
+//! Serves the sealed key of the cluster's CA. An administrator with the recovery key uses it to issue certificates.
 
 use cluster_config::admin::{Authority, GetAuthority, NodeIdRow};
 use directory::Read;
@@ -6,12 +6,12 @@ use directory::Read;
 use super::Node;
 use super::failure::Fail;
 
-/// From the local replica: the key never changes, and certificates may have to be renewed while there is no leader.
+/// Reads the local replica: the key never changes, and certificates may need renewal while there is no leader.
 pub(super) async fn get(node: Node, _: GetAuthority) -> Result<Authority, Fail> {
     let directory = &node.directory;
     let topology = directory.topology(Read::Local).await?;
     let topology =
-        topology.ok_or_else(|| Fail::unavailable("this node does not know yet what the cluster consists of"))?;
+        topology.ok_or_else(|| Fail::unavailable("this node does not know the cluster topology yet"))?;
     let sealed = directory.sealed_authority_key(Read::Local).await?;
     let sealed_key = sealed.ok_or_else(|| {
         Fail::refused(

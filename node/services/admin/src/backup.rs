@@ -1,4 +1,4 @@
-//! The backup that the cluster writes: where to, when, and how far it is.
+//! The cluster's backup: its destination, schedule and progress.
 
 use std::io::ErrorKind;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use super::Node;
 use super::failure::Fail;
 use super::policy::ensure_level;
 
-/// The backup as the directory has it now.
+/// Reads the current backup state from the directory.
 pub(super) async fn seen(node: &Node) -> Result<Seen, Fail> {
     let (local, directory, now_ms) = (&node.local, &node.directory, now_ms());
     let state = match directory.level(Read::Fresh).await? < Level::BACKUP {
@@ -75,7 +75,7 @@ pub(super) async fn reach(node: Node, call: ReachArchive) -> Result<Option<Archi
             replaces_files: false,
         };
         if is_ours {
-            // That fails where this node cannot write.
+            // This fails if this node cannot write there.
             row.replaces_files = Archive::create(place, label).await?.replaces_files().await?;
         }
         Ok(Some(row))
@@ -90,11 +90,11 @@ pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
         cluster: node.local.plan.cluster,
         key: archive::KeyId(call.key),
         sealed_key: bytes(&call.secret_key)?,
-        // A cluster that was founded without it has only the backup key.
+        // A cluster that was bootstrapped without it has only the backup key.
         sealed_authority_key: sealed.unwrap_or_default(),
     };
     if let Address::Dir(dir) = address(&call.place)? {
-        // Only the last part: a path whose disk is not mounted stays an error.
+        // Create only the last path component, so that an unmounted disk remains an error.
         let made = spawn_blocking(move || std::fs::create_dir(dir))
             .await
             .map_err(Fail::unavailable)?;

@@ -17,7 +17,7 @@ pub(super) async fn check(node: Node, call: CheckAccount) -> Result<CheckRow, Fa
     let (id, account) = find(&node, &call.address).await?;
     let report = node.store.account(id, account.group).check().await?;
     if !report.findings.is_empty() {
-        tracing::error!(account = %id, findings = ?report.findings, "an account is not consistent");
+        tracing::error!(account = %id, findings = ?report.findings, "account consistency check failed");
     }
     Ok(CheckRow {
         account: id.0,

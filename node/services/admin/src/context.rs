@@ -22,7 +22,7 @@ pub struct AdminContext {
     pub auth: Arc<Authenticator>,
     /// Ends the sessions of accounts that are locked out.
     pub access: Access,
-    /// What delivers and queues mail.
+    /// Delivers and queues mail.
     pub delivery: Arc<DeliveryContext>,
     /// The state of the backup.
     pub backup: BackupStatus,
@@ -32,6 +32,6 @@ pub struct AdminContext {
     pub report: ReportFn,
     /// The settings and limits that the node runs with.
     pub node_settings: NodeSettings,
-    /// Makes the node exit, to be started again.
+    /// Makes the node exit so that it is restarted.
     pub restart: Arc<Notify>,
 }

@@ -1,4 +1,4 @@
-//! Deleted mail that undelete keeps (DESIGN M15). Administrators see its senders and subjects, and no text.
+//! Deleted mail that is retained for undelete (DESIGN M15). Administrators see senders and subjects, but no message text.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -116,7 +116,7 @@ fn left_out(selection: &DeletedSelection) -> LeftOut {
     }
 }
 
-/// What went with a folder stands apart from what was expunged from it: only one of the two may have been a mistake.
+/// Mail deleted with its folder is listed separately from mail expunged from it: the mistake may be only one of the two.
 fn folder_rows(selection: &DeletedSelection) -> Vec<DeletedFolderRow> {
     let mut rows = BTreeMap::new();
     for folder in &selection.folders {

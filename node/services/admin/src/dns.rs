@@ -1,4 +1,4 @@
-//! Tells where clients reach the nodes.
+//! Reports the addresses at which clients reach the nodes.
 
 use cluster_config::admin::{GetPublic, PublicReport};
 use ingress::dns::public_nodes;

@@ -1,4 +1,4 @@
-//! Domains, and domains that stand for others.
+//! Domains and domain aliases.
 
 use cluster_config::admin::{AddDomain, DomainRow, Done, ListDomains, Page, RemoveDomain};
 use directory::{
@@ -78,7 +78,7 @@ async fn is_alias(node: &Node, text: &str) -> Result<bool, Fail> {
         }
         match page.rows.last() {
             Some(last) if page.more => after = Some(last.domain.clone()),
-            // The directory says what is wrong with it.
+            // The directory will report the error.
             _ => return Ok(false),
         }
     }

@@ -1,7 +1,7 @@
 //! Drains a shelf or a node: its replicas move to other shelves, and it serves them until then.
 //!
-//! The check here only tells the administrator early. The planner itself never weakens a group without consent, so two drains at
-//! once, or a failure during a drain, cannot do that either.
+//! The check here is only an early warning for the administrator. The planner itself never weakens a group without consent, even
+//! with two concurrent drains or a failure during a drain.
 
 use std::collections::BTreeSet;
 
@@ -126,7 +126,7 @@ fn check(
     Ok(())
 }
 
-/// What else helps where groups with so many voters have no shelf to move to.
+/// Suggests an alternative when groups with these voter counts have no shelf to move to.
 fn other_way(voters: &[usize]) -> &'static str {
     if voters.contains(&1) {
         ": it has the only replica"
@@ -137,7 +137,7 @@ fn other_way(voters: &[usize]) -> &'static str {
     }
 }
 
-/// Why a shelf takes no replicas.
+/// Returns why a shelf accepts no replicas.
 pub(super) fn why_closed(shelf: &Condition) -> Option<&'static str> {
     match shelf.room {
         _ if shelf.drain.is_some() => Some("is drained"),

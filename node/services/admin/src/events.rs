@@ -1,4 +1,4 @@
-//! Pages of the journal of the cluster, which every node has, and what this one has not come to tell it.
+//! Lists the cluster's journal, which every node has, and the events that this node has not submitted to it yet.
 
 use cluster_config::admin::{EventRow, ListEvents, ListUntold, Page};
 use directory::{Event, Read, Subject};

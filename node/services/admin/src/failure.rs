@@ -1,4 +1,4 @@
-//! How a call fails: one place decides what an error below means for the administrator.
+//! Maps errors from lower layers to the failure that the administrator sees.
 
 use std::fmt;
 
@@ -30,17 +30,17 @@ impl Fail {
         Self(Failure { kind, error })
     }
 
-    /// It cannot be done as asked.
+    /// The request is invalid or not allowed.
     pub(super) fn refused(error: impl fmt::Display) -> Self {
         Self::new(FailureKind::Refused, error)
     }
 
-    /// It is done in part, or may be.
+    /// The request was partly applied, or may have been.
     pub(super) fn uncertain(error: impl fmt::Display) -> Self {
         Self::new(FailureKind::Uncertain, error)
     }
 
-    /// It cannot be done now.
+    /// The request failed temporarily.
     pub(super) fn unavailable(error: impl fmt::Display) -> Self {
         Self::new(FailureKind::Unavailable, error)
     }
@@ -118,28 +118,28 @@ impl From<CreateError> for Fail {
         match error {
             CreateError::Password(error) => error.into(),
             CreateError::Directory(error) => error.into(),
-            // The call is made to be repeated, so nothing about it is uncertain.
+            // The call is safe to retry, so its outcome is not uncertain.
             CreateError::Unavailable(_) | CreateError::Mailboxes { .. } => Self::unavailable(error),
         }
     }
 }
 
-/// Reads a call.
+/// Parses a call.
 pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, Fail> {
     serde_json::from_slice(body).map_err(|error| Fail::refused(format_args!("the call cannot be read: {error}")))
 }
 
-/// Reads an address as an administrator writes it.
+/// Parses an address from an administrator.
 pub(super) fn address(text: &str) -> Result<Address, Fail> {
     Address::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")))
 }
 
-/// Reads an address that an account or alias is to get.
+/// Parses a new address for an account or alias.
 pub(super) fn new_address(text: &str) -> Result<Address, Fail> {
     cluster_config::new_address(text).map_err(Fail::refused)
 }
 
-/// Reads a domain as an administrator writes it.
+/// Parses a domain from an administrator.
 pub(super) fn domain(text: &str) -> Result<Domain, Fail> {
     Domain::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")))
 }

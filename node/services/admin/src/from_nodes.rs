@@ -1,6 +1,6 @@
-//! The calls that another node may make. They change nothing.
+//! The read-only calls that other nodes may make.
 //!
-//! Each reads the body of its request, so that the connection is not reset before the answer.
+//! Each handler reads the request body, so that the connection is not reset before the response.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Groups that have lost most of their replicas for good.
+//! Recovers groups that have permanently lost a majority of their replicas.
 
 use cluster_config::admin::{GroupLeft, RecoverGroup};
 use directory::Subject;
@@ -30,7 +30,7 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
     if !call.accept_data_loss {
         return Ok(left);
     }
-    // The others are given up before there is a group without them; the directory gives up its own as soon as it goes on.
+    // Retire the other replicas before the group continues without them. The directory retires its own once it resumes.
     if group != GroupId::SYSTEM {
         let given_up = retire_all_but(&node.directory, group, survivor.replica).await;
         given_up.map_err(Fail::unavailable)?;
@@ -46,11 +46,11 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
     Ok(left)
 }
 
-/// What a shelf of this node has lost, in words.
+/// Describes what a shelf of this node has lost.
 fn what_is_lacking(local: &NodeContext, shelf: ShelfId) -> String {
     let kept = local.shelves.iter().find(|kept| kept.id == shelf);
     let known = kept.and_then(|kept| kept.picture().doubt);
-    // A restart forgets what it was, and not the doubt.
+    // After a restart the shelf is still doubtful, but the reason is no longer known.
     known.unwrap_or_else(|| "it may lack writes that it had acknowledged".to_owned())
 }
 

@@ -73,7 +73,7 @@ async fn checked(node: &Node, call: AddNode) -> Result<directory::AddNode, Fail>
     Ok(command)
 }
 
-/// A cluster that began on one machine may be set up so that no other can reach it.
+/// A cluster that started on one machine may have addresses that other machines cannot reach.
 fn ensure_reachable(other: &NodeEntry, from: &Reach) -> Result<(), Fail> {
     let is_local = |at: &Reach| at.host == "localhost" || at.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
     match &other.reach {
@@ -95,7 +95,7 @@ pub(super) async fn add_shelf(node: Node, call: AddShelf) -> Result<Inventory, F
         )));
     }
     let topology = inventory::changeable(&node).await?;
-    // The node's own file counts, since its next start reads the path there.
+    // Use the node's own cluster file, because the node reads the path from it at its next start.
     let config = read_file(&local.config.file).await.map_err(Fail::refused)?;
     let written = config
         .node(&local.name)

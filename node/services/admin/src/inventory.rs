@@ -1,4 +1,4 @@
-//! Tells which nodes and shelves the cluster has, and reads that for the calls that change them.
+//! Reports the cluster's nodes and shelves, and reads them for the calls that change them.
 
 use cluster_config::admin::GetInventory;
 use cluster_config::{Inventory, NodeEntry};
@@ -17,7 +17,7 @@ pub(super) async fn get(node: Node, call: GetInventory) -> Result<Inventory, Fai
     Ok((*node.local.machines.now()).clone())
 }
 
-/// The cluster as a majority knows it. This node acts on it at once.
+/// Reads the topology from a quorum, and applies it on this node at once.
 pub(super) async fn fresh(node: &Node) -> Result<Topology, Fail> {
     let topology = node.directory.topology(Read::Fresh).await?;
     let topology = topology.ok_or_else(|| Fail::unavailable("the directory is not founded yet"))?;
@@ -25,7 +25,7 @@ pub(super) async fn fresh(node: &Node) -> Result<Topology, Fail> {
     Ok(topology)
 }
 
-/// The same, if its nodes and shelves can be changed.
+/// Like [`fresh`], but fails unless nodes and shelves can be changed.
 pub(super) async fn changeable(node: &Node) -> Result<Topology, Fail> {
     let (topology, needed) = (fresh(node).await?, Level::GROWTH);
     if topology.cluster.level < needed {
@@ -44,14 +44,14 @@ pub(super) async fn changeable(node: &Node) -> Result<Topology, Fail> {
 /// Makes a change, and returns the inventory after it.
 pub(super) async fn change(node: &Node, command: impl Into<DirectoryCommand>) -> Result<Inventory, Fail> {
     node.directory.change(command).await?;
-    // A removal may have taken the leader of the system group with it.
+    // A removal may have removed the leader of the system group.
     if fresh(node).await.is_err() {
         fresh(node).await.map_err(Fail::uncertain)?;
     }
     Ok((*node.local.machines.now()).clone())
 }
 
-/// The node of that name.
+/// Looks up a node by name.
 pub(super) fn entry(node: &Node, name: &str) -> Result<NodeEntry, Fail> {
     let inventory = node.local.machines.now();
     inventory.node(name).cloned().ok_or_else(|| {

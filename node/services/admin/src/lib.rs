@@ -1,13 +1,11 @@
-//! The admin API: what administrators ask of a node and have it change, as `cluster_config::admin` lists it. One file
-//! per subject.
+//! The admin API: the queries and changes that `cluster_config::admin` defines. One file per subject.
 //!
 //! Invariants
-//! - Only the holder of an administrator's certificate of this cluster is answered. Another node gets the calls of
-//!   `from_nodes`, and nothing else.
+//! - A caller needs an administrator certificate of this cluster. Other nodes may make only the calls in `from_nodes`.
 //! - A failure says whether the change may still take effect (DESIGN P6).
-//! - Who changed what is in the journal.
+//! - The journal records who changed what.
 //!
-//! Must not know: how the tool looks.
+//! Must not know: how the command-line tool formats its output.
 
 mod accounts;
 mod aliases;
@@ -75,7 +73,7 @@ use self::failure::{Fail, from_json};
 pub use self::lists::rule_rows;
 pub use self::queue::{Held, HeldWatch, depth as queue_depth};
 
-/// What a call works with.
+/// The context of one call.
 #[derive(Clone)]
 struct Node {
     context: Arc<AdminContext>,
@@ -92,7 +90,7 @@ impl Deref for Node {
 }
 
 impl Node {
-    /// Certificates cannot be taken back; the cluster file says whose are not taken any more.
+    /// Certificates cannot be revoked. Instead, the cluster file lists the administrators to refuse.
     fn admit(&self, who: &Administrator) -> Result<(), Fail> {
         match self.local.config.refuses_admin(&who.0) {
             true => Err(Fail::refused(format_args!(
@@ -104,7 +102,7 @@ impl Node {
     }
 }
 
-/// The name in the certificate of whoever calls.
+/// The name in the caller's certificate.
 #[derive(Clone)]
 struct Administrator(String);
 
@@ -224,7 +222,7 @@ impl AdminApi {
         Self { router, context }
     }
 
-    /// Answers on one port until the node stops.
+    /// Serves one port until the node stops.
     pub async fn run(self: Arc<Self>, tls: Arc<ServerConfig>, admission: Admission, mut acceptor: Acceptor) {
         while let Some((stream, peer)) = acceptor.next().await {
             let (Some(ticket), Stream::Tcp(stream)) = (admission.admit(peer), stream) else {
@@ -241,9 +239,9 @@ impl AdminApi {
         let stream = ticket.guard(stream);
         let stream = match timeout(HANDSHAKE_WITHIN, TlsAcceptor::from(tls).accept(stream)).await {
             Ok(Ok(stream)) => stream,
-            // Whoever merely looks whether the port is open ends here, too.
+            // Port probes also end up here.
             Ok(Err(error)) => return tracing::debug!(%error, "an administrator's TLS handshake failed"),
-            Err(_) => return tracing::debug!("an administrator's TLS handshake took too long"),
+            Err(_) => return tracing::debug!("an administrator's TLS handshake timed out"),
         };
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         match tls::peer_admin(chain) {
@@ -262,7 +260,7 @@ impl AdminApi {
 
 /// Adds admin calls to a router.
 trait Calls {
-    /// Adds the function that answers one kind of call.
+    /// Registers the handler for one kind of call.
     fn call<C, F, A>(self, answer: F) -> Self
     where
         C: Call,

@@ -2,20 +2,20 @@
 
 use std::time::Duration;
 
-/// Queued deliveries after which one answer to an administrator ends.
+/// Number of queued deliveries after which a page of the queue listing ends.
 pub const QUEUE_ROWS_MAX: usize = 1_000;
-/// How often a node looks whether the groups that it leads hold mail.
+/// Interval at which a node checks the groups that it leads for held mail.
 pub const HELD_EVERY: Duration = Duration::from_secs(2);
-/// Time after which it reads such a queue again, to see whose mail that is.
+/// Interval after which it rereads such a queue to find out whose mail is held.
 pub const HELD_READ_AGAIN_AFTER: Duration = Duration::from_secs(60);
-/// One call that brings deleted mail back, or drops it, begins no further step after this time. The tool then calls again.
+/// A call that undeletes or purges deleted mail starts no further step after this time. The tool then calls again.
 pub const UNDELETE_STEPS_WITHIN: Duration = Duration::from_secs(30);
-/// After this time who asks for a comparison is told to ask again. It goes on meanwhile.
+/// After this time, a comparison call asks the caller to retry. The comparison continues in the background.
 pub const COMPARED_WITHIN: Duration = Duration::from_secs(80);
 /// How long `holdfast shelf add` waits until the new shelf is in use.
 pub const NEW_SHELF_WITHIN: Duration = Duration::from_secs(10);
 
-// The last question may begin just before.
+// The last request may start just before the deadline.
 const _: () = assert!(
     COMPARED_WITHIN.as_millis() as u64 + replication::limits::DIGEST_MS + replication::limits::ATTEMPT_MS
         < net::limits::ADMIN_CALL_WITHIN.as_millis() as u64

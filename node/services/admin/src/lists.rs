@@ -41,7 +41,7 @@ pub(super) async fn set(node: Node, call: SetRule) -> Result<String, Fail> {
 
 pub(super) async fn remove(node: Node, call: RemoveRule) -> Result<String, Fail> {
     let owner = owner(&node, call.account.as_deref()).await?;
-    // A rule that this program cannot read can be removed, too.
+    // A rule that this version cannot parse can be removed, too.
     let pattern = call
         .pattern
         .parse()
@@ -67,7 +67,7 @@ pub(super) async fn subscriptions(node: Node, _: ListSubscriptions) -> Result<Ve
     Ok(node.delivery.screening.lists().subscriptions(&node.local.name))
 }
 
-/// Whose list is meant, if the cluster can have lists.
+/// Resolves the owner of a list. Fails if the cluster's level does not support lists.
 async fn owner(node: &Node, account: Option<&str>) -> Result<Option<AccountId>, Fail> {
     ensure_level(node, Level::SCREENING).await?;
     match account {

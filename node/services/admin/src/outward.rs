@@ -1,4 +1,4 @@
-//! Forwardings, and the allowances of single accounts.
+//! Forwardings and per-account sending limits.
 
 use cluster_config::admin::{Allowance, Done, ListOutward, OutwardRow, SetAllowance, SetForwarding};
 use directory::Read;

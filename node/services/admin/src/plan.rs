@@ -1,5 +1,5 @@
-//! Shows the planner's moves, and steers the rebalance. Any node answers: it works the moves out from the directory, as the leader
-//! of the system group does.
+//! Shows the planner's moves and controls the rebalance. Any node can answer: it computes the moves from the directory, as the
+//! leader of the system group does.
 
 use cluster_config::admin::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
 use directory::{Read, SteerRebalance, Topology};
@@ -33,7 +33,7 @@ pub(super) async fn steer(node: Node, call: SteerPlan) -> Result<PlanReport, Fai
         SteerPlan::Stop => Steer::Stop,
     };
     node.directory.change(SteerRebalance { steer }).await?;
-    // Any other failure would say that nothing has changed.
+    // Any other kind of failure would imply that nothing changed.
     get(node, GetPlan {}).await.map_err(Fail::uncertain)
 }
 

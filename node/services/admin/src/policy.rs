@@ -1,4 +1,4 @@
-//! What holds for the whole cluster, and for each domain of it.
+//! Cluster-wide and per-domain policy.
 
 use accounts::undelete_days;
 use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
@@ -80,7 +80,7 @@ pub(super) async fn ensure_level(node: &Node, level: Level) -> Result<(), Fail> 
     Ok(())
 }
 
-/// The name as the zone data spells it; `None` for UTC, which needs no such data.
+/// Returns the name as tzdata spells it, or `None` for UTC, which needs no tzdata.
 async fn time_zone(node: &Node, name: &str) -> Result<Option<String>, Fail> {
     if name.eq_ignore_ascii_case("UTC") {
         return Ok(None);

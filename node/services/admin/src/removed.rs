@@ -1,4 +1,4 @@
-//! Removed accounts: listed while they have mail, restored, or erased before their time.
+//! Removed accounts: lists those that still have mail, restores them, or erases them early.
 
 use cluster_config::admin::{AccountMade, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
 use directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
@@ -34,7 +34,7 @@ pub(super) async fn list(node: Node, call: ListRemoved) -> Result<Page<RemovedRo
 pub(super) async fn restore(node: Node, call: RestoreAccount) -> Result<AccountMade, Fail> {
     let account = AccountId(call.account);
     let group = find(&node, account).await?.record.group;
-    // An account that was never finished has no mailboxes to come back to.
+    // An account whose creation never finished has no mailboxes to restore.
     let there = node.store.account(account, group).quota(Freshness::Latest).await;
     if let Err(error) = there {
         return Err(match error.rejection() {
@@ -58,7 +58,7 @@ pub(super) async fn erase(node: Node, call: EraseAccount) -> Result<Done, Fail> 
     let account = AccountId(call.account);
     let command = BeginErasure { account, kept_ms: 0 };
     node.directory.change(command).await?;
-    tracing::info!(%account, "the mail of a removed account is to be erased");
+    tracing::info!(%account, "scheduled the erasure of a removed account");
     Ok(Done {})
 }
 

@@ -1,4 +1,4 @@
-//! Mail that comes back from an archive (DESIGN D31). What can be refused at once is refused before there is a job.
+//! Restores mail from an archive (DESIGN D31). Requests are validated as far as possible before a job starts.
 
 use std::collections::BTreeMap;
 
@@ -69,7 +69,7 @@ pub(super) async fn report(node: Node, call: GetRestore) -> Result<RestoreReport
     report.ok_or_else(|| Fail::refused("the node has ended the restore, or was started again"))
 }
 
-/// Another node may reach a place that this one does not.
+/// Opens the archive. Another node may be able to reach a location that this one cannot.
 async fn open(node: &Node, call: &GetLabel) -> Result<Archive, Fail> {
     ensure_level(node, Level::BACKUP).await?;
     let place: Address = call.place.parse().map_err(Fail::refused)?;

@@ -18,7 +18,7 @@ pub(super) async fn set(node: Node, call: SetSendAs) -> Result<Done, Fail> {
         Some(name) => SendAs::Domain(domain(name)?),
         None => SendAs::Address(address(&call.from)?),
     };
-    // A typing error must not look as if a right were gone.
+    // A typo must not look like a successful revocation.
     if !allowed && !directory.sending(account, Read::Fresh).await?.rights.contains(&right) {
         return Err(Fail::refused(format_args!(
             "{} has no send-as right {right}: holdfast account send-as list shows all",

@@ -1,4 +1,4 @@
-//! How a shelf of this node is, and having it looked at.
+//! Reports the state of this node's shelves, and checks, scrubs or replaces them.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -57,7 +57,7 @@ pub(super) async fn replace(node: Node, call: ReplaceShelf) -> Result<Done, Fail
         retire_shelf(directory, shelf.id).await?;
     }
     let rest = async {
-        // It may have been drained so that its disk could go.
+        // The shelf may have been drained so that its disk could be removed.
         let (shelf, drained, accept_risk) = (shelf.id, false, false);
         directory
             .change(DrainShelf {

@@ -1,6 +1,6 @@
 //! Removes nodes and shelves.
 //!
-//! The directory refuses to give up a majority of a group. The checks here also count the replicas that are down now.
+//! The directory refuses to retire a majority of a group. The checks here also count the replicas that are currently down.
 
 use std::collections::BTreeSet;
 
@@ -24,11 +24,11 @@ pub(super) async fn remove_node(node: Node, call: RemoveNode) -> Result<Removal,
     if !(call.refuse && call.accept_risk) {
         loss.ensure_majorities()?;
     }
-    // The groups do without a silent node already.
+    // The groups already run without an unresponsive node.
     let give_up = call.accept_risk || call.refuse && node.local.replicator.health().dead.contains(&id);
     if !give_up {
         loss.ensure_none(&match call.refuse {
-            // A drain would leave the thief in the cluster meanwhile.
+            // During a drain, the compromised node would stay in the cluster.
             true => "To lock it out at once, add".to_owned(),
             false => drain_first("node", &call.node),
         })?;
@@ -86,12 +86,12 @@ fn repeated(node: &Node) -> Removal {
     }
 }
 
-/// What the groups would lose with a node or shelf.
+/// The effect on the groups of removing a node or shelf.
 pub(super) struct Loss<'a> {
     name: &'a str,
     /// Groups with a voter there.
     weakened: BTreeSet<u32>,
-    /// Those of them that would have no majority that runs.
+    /// The weakened groups that would lose their quorum.
     stopped: BTreeSet<u32>,
 }
 
@@ -132,7 +132,7 @@ impl<'a> Loss<'a> {
         )))
     }
 
-    /// `advice` leads up to the option that does it anyway.
+    /// `advice` is the text that precedes `--accept-risk` in the error.
     fn ensure_none(&self, advice: &str) -> Result<(), Fail> {
         if self.weakened.is_empty() {
             return Ok(());

@@ -1,6 +1,6 @@
 //! Searching the delivery log of this node.
 //!
-//! Invariant: a search needs no majority. It shows a number where it cannot get a name in time.
+//! Invariant: a search needs no quorum. It shows an id if a name lookup times out.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,12 +30,12 @@ pub(super) async fn trace(node: Node, call: Trace) -> Result<TraceReply, Fail> {
     let names = names(&node, &found.records).await;
     Ok(TraceReply {
         records: found.records.into_iter().map(|record| row(record, &names)).collect(),
-        // Without an answer of the directory, mail through aliases is missing.
+        // If the directory did not answer, mail delivered through aliases is missing.
         is_whole: found.is_whole && account.is_some(),
     })
 }
 
-/// The ids of an account and of its mailbox; a queued message is in none.
+/// The ids of an account and a mailbox. A queued message has no mailbox.
 type Place = (u64, Option<u64>);
 /// The address of the account and the name of the mailbox, as far as they are known.
 type Names = BTreeMap<Place, (Option<String>, Option<String>)>;

@@ -1,4 +1,4 @@
-//! Screens a message of an administrator as if a stranger had sent it, and delivers nothing.
+//! Screens an administrator's test message as if an unauthenticated client had sent it. Delivers nothing.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

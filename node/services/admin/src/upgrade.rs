@@ -1,4 +1,4 @@
-//! Levels, and the restart that has this node run the program that is installed.
+//! Reports and raises levels, and restarts this node so that it runs the installed version.
 
 use cluster_config::admin::{
     AnnouncedRow, Done, GetUpgrade, GroupLevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
@@ -14,7 +14,7 @@ pub(super) async fn get(node: Node, _: GetUpgrade) -> Result<UpgradeReport, Fail
     let directory = &node.directory;
     let topology = match directory.topology(Read::Fresh).await {
         Ok(topology) => topology,
-        // Whoever asks for what is missing may have no majority for that very reason.
+        // The administrator may be asking precisely because the cluster has no quorum.
         Err(_) => directory.topology(Read::Local).await?,
     };
     let topology = topology.ok_or_else(|| Fail::unavailable("the directory is not founded yet"))?;
@@ -57,7 +57,7 @@ pub(super) async fn restart(node: Node, _: RestartNode) -> Result<Done, Fail> {
             "{name} was not started by systemd: restart it as it was started"
         )));
     }
-    tracing::info!("an administrator has the node restart");
+    tracing::info!("restarting at an administrator's request");
     node.restart.notify_one();
     Ok(Done {})
 }

@@ -1,4 +1,4 @@
-//! What accounts hold. Administrators see counts and names of mailboxes, and no messages.
+//! Storage usage of accounts. Administrators see counts and mailbox names, but no messages.
 
 use std::collections::BTreeSet;
 

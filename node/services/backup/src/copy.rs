@@ -10,10 +10,10 @@ use super::limits::BASE_BLOBS_AT_ONCE;
 /// Why something was not archived.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum CopyError {
-    /// The replica did not give it.
+    /// Reading from the replica failed.
     #[error(transparent)]
     Tap(#[from] TapError),
-    /// The archive did not take it.
+    /// Writing to the archive failed.
     #[error(transparent)]
     Archive(#[from] ArchiveError),
 }
@@ -48,7 +48,7 @@ pub async fn archive_entries(
 }
 
 /// Archives a frozen state as a base, and returns the bytes added. `groups` and `ends_gap` are those of [`BaseStart`].
-/// After each step it tells `progress` the bytes added so far.
+/// After each step it calls `progress` with the bytes added so far.
 ///
 /// # Errors
 /// See [`CopyError`].
@@ -76,7 +76,7 @@ pub async fn archive_base(
     let (lost, lacking): (Vec<_>, Vec<_>) = lacking.into_iter().partition(|index| base.was_lost(*index));
     let mut is_replica_away = false;
     for index in lost {
-        // Every replica has answered for it once. So one that is away now does not hold up the base.
+        // Every replica has already been asked for this blob once, so one that is unreachable now does not block the base.
         let records = match is_replica_away {
             true => Err(TapError::Unreachable(index)),
             false => tap.blobs(&state, &[index]).await,

@@ -1,6 +1,6 @@
-//! What this node remembers of the backup of one group: its jobs, their failures, and what it has written.
+//! This node's in-memory backup state for one group: its jobs, their failures, and what it has written.
 //!
-//! Invariant: forgetting all of it costs only time. A report follows from how it differs from the directory, so a lost one is
+//! Invariant: losing this state costs only time. Reports are derived from its difference to the directory, so a lost report is
 //! sent again.
 
 use std::time::Duration;
@@ -17,24 +17,24 @@ use super::limits::{
 };
 use super::plan::{Facts, Lost, Waited};
 
-/// See the module.
+/// The backup state of one group on this node.
 #[derive(Default)]
 pub(super) struct Duty {
     pub(super) log: Lane,
     pub(super) base: Lane,
     /// The files that this node has written.
     written: GroupBackup,
-    /// The archived position at the last look.
+    /// The archived position at the last check.
     seen: Option<LogPosition>,
     /// The position that the replicas here cannot continue.
     lost: Option<(Lost, LogPosition, Instant)>,
-    /// The replicas here that have a state, and how far the group was when the latest of them got it.
+    /// The local replicas that have a state, and the group's applied index when the latest of them got it.
     replicas: (Vec<ReplicaId>, LogIndex),
-    /// When entries began to wait, in milliseconds since 1970.
+    /// Since when entries have been waiting to be archived, in milliseconds since 1970.
     behind_since_ms: Option<u64>,
 }
 
-/// The log or the bases of a group: at most one job.
+/// The job slot for either the log or the bases of a group. Runs at most one job.
 #[derive(Default)]
 pub(super) struct Lane {
     pub(super) job: Option<Job>,
@@ -52,7 +52,7 @@ struct Failure {
 }
 
 impl Lane {
-    /// Takes what its job has done. Returns how the job ended, if its entries were lost.
+    /// Collects the job's progress. If the job found entries missing, returns the reason and the position.
     fn collect(&mut self, taps: &[Tap], written: &mut GroupBackup, pause_max: Duration) -> Option<(Lost, LogPosition)> {
         let job = self.job.take()?;
         let progress = job.progress();
@@ -67,7 +67,7 @@ impl Lane {
                 return Some((lost, end));
             }
             Some(Err(Stop::Failed(mut text))) => {
-                tracing::debug!(text, "a job of the backup has failed");
+                tracing::debug!(text, "backup job failed");
                 text.truncate(text.floor_char_boundary(BACKUP_ERROR_BYTES_MAX));
                 let pause = self.failure.as_ref().map(|before| pause_max.min(2 * before.pause));
                 self.failure = Some(Failure {
@@ -86,7 +86,7 @@ impl Lane {
         self.waiting_since.map_or(Duration::ZERO, |since| since.elapsed())
     }
 
-    /// What to start now: the wanted task, or a probe if a failure is all that is left. A new run ends the pause after a failure.
+    /// Returns the task to start: the wanted one, or a probe if only a failure remains to be cleared. A new run ends the backoff.
     fn next(&self, wanted: Option<Task>, run_ms: u64) -> Option<Task> {
         match &self.failure {
             _ if self.job.is_some() => None,
@@ -96,7 +96,7 @@ impl Lane {
         }
     }
 
-    /// A single failure is none yet: a shelf that closes causes one.
+    /// Reports only repeated failures, because a shelf that closes causes a single one.
     fn error(&self) -> Option<(u64, String)> {
         let repeated = self.failure.as_ref().filter(|failure| failure.pause > BACKUP_EVERY);
         repeated.map(|failure| (failure.run_ms, failure.text.clone()))
@@ -109,7 +109,7 @@ impl Lane {
 }
 
 impl Duty {
-    /// Takes what the jobs have done, and ends those that are of no use. Returns what to start for the log, and for a base.
+    /// Collects the jobs' progress and cancels obsolete jobs. Returns the log task and the base task to start.
     pub(super) fn look(
         &mut self,
         (state, group): (&BackupState, GroupId),
@@ -130,7 +130,7 @@ impl Duty {
         let found = of_log.or(of_base).map(|(lost, end)| (lost, end, Instant::now()));
         self.lost = found.or(self.lost).filter(|(_, end, _)| Some(*end) == row.archived);
         if let Some((_, _, since)) = self.lost.as_mut().filter(|_| self.base.failure.is_some()) {
-            // While the place takes nothing, no other node has its turn.
+            // While the destination rejects writes, do not hand over to another node.
             *since = Instant::now();
         }
         let facts = Facts {
@@ -171,12 +171,12 @@ impl Duty {
             }))
         });
         let run_ms = state.backup.run_ms;
-        // A base begins with the log. Only one job writes that, and a job for the log does not last.
+        // A base job starts by archiving the log. Only one job may write the log, and log jobs are short.
         let base = self.base.next(base, run_ms).filter(|_| self.log.job.is_none());
         [self.log.next(log, run_ms).filter(|_| !base_writes_log), base]
     }
 
-    /// See [`Facts::has_newcomer`]. `taps` are at least one.
+    /// See [`Facts::has_newcomer`]. `taps` must not be empty.
     fn has_newcomer(&mut self, taps: &[Tap], row: &GroupBackup) -> bool {
         let ((known, arrived_at), applied) = (&mut self.replicas, taps[0].applied());
         let now = Vec::from_iter(taps.iter().filter(|tap| tap.applied().0 > 0).map(Tap::replica));
@@ -198,13 +198,13 @@ impl Duty {
         self.base.error().max(self.log.error())
     }
 
-    /// For how long the oldest entry that is not archived has waited at most, in seconds.
+    /// An upper bound on the age of the oldest unarchived entry, in seconds.
     pub(super) fn behind_s(&self, now_ms: u64) -> Option<u64> {
         let since_ms = self.behind_since_ms?.max(self.seen?.time_ms);
         Some(now_ms.saturating_sub(since_ms) / 1_000)
     }
 
-    /// What this node has to tell the directory, if its row does not say it yet.
+    /// Returns the update for the directory, if the group's row is out of date.
     pub(super) fn news(&self, row: &GroupBackup, node: NodeId, now_ms: u64) -> Option<BackupNews> {
         let job = self.base.job.as_ref();
         let running = job.filter(|job| !job.is_probe && job.began.elapsed() >= BACKUP_EVERY);

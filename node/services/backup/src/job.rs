@@ -1,8 +1,8 @@
 //! The tasks that write to the archive for one group.
 //!
 //! Invariants
-//! - A job shows a position or a base only once its file is durable. The exception is a position that the directory has taken by
-//!   [`ResumeBackupLog`], and so knows to need a base.
+//! - A job reports a position or a base only once its file is durable. The exception is a position that the directory has
+//!   accepted through [`ResumeBackupLog`]: the directory then knows that it needs a base.
 //! - The log up to a base is archived before that base, or the base says that it ends a gap.
 //! - A job may be dropped at any moment.
 
@@ -23,14 +23,14 @@ use super::limits::{BACKUP_CATCH_UP_WITHIN, BACKUP_PAUSE};
 use super::plan::Lost;
 use super::{CopyError, Target, archive_base, archive_entries};
 
-/// What all jobs for one place share.
+/// State shared by all jobs for one destination.
 pub(super) struct Site {
     pub(super) local: Arc<NodeContext>,
     pub(super) directory: Directory,
     pub(super) epoch_ms: u64,
-    /// Or why this node has none.
+    /// The destination, or the reason why this node has none.
     pub(super) target: Result<Target, String>,
-    /// Tells the worker that a job has ended.
+    /// Notifies the worker that a job has ended.
     pub(super) ended: Arc<Notify>,
 }
 
@@ -39,12 +39,12 @@ pub(super) enum Task {
     /// Archive the entries that follow a position.
     Log {
         after: LogPosition,
-        /// Whether the attempt before has failed.
+        /// Whether the previous attempt failed.
         is_retry: bool,
     },
     /// Archive the log up to now, and then a base.
     Base(Box<BaseTask>),
-    /// Find out whether an earlier failure is over.
+    /// Check whether an earlier failure has cleared.
     Probe,
 }
 
@@ -55,12 +55,12 @@ pub(super) struct BaseTask {
     pub(super) accepts_gap: bool,
 }
 
-/// Why a job has not done its task.
+/// Why a job failed.
 #[derive(Clone, Debug)]
 pub(super) enum Stop {
     /// The entries after this position are not here.
     Lost(Lost, LogPosition),
-    /// In words for an administrator.
+    /// An error message for the administrator.
     Failed(String),
 }
 
@@ -83,7 +83,7 @@ impl From<ArchiveError> for Stop {
     }
 }
 
-/// How far a job is.
+/// The progress of a job.
 #[derive(Clone, Debug)]
 pub(super) struct Progress {
     pub(super) archived: Option<LogPosition>,
@@ -91,17 +91,17 @@ pub(super) struct Progress {
     pub(super) added_bytes: u64,
     /// Whether it may still write segments.
     pub(super) writes_log: bool,
-    /// Whether it has begun the log anew. Then its base is needed, whatever the directory showed last.
+    /// Whether it has restarted the log. If so, its base is needed, regardless of the last state read from the directory.
     pub(super) has_resumed: bool,
-    /// When it last got further.
+    /// When it last made progress.
     pub(super) stepped: Instant,
     pub(super) outcome: Option<Result<(), Stop>>,
 }
 
-/// A running task. Dropping it ends the task, and lets go of its replicas.
+/// A running task. Dropping it aborts the task and releases its replicas.
 pub(super) struct Job {
     pub(super) began: Instant,
-    /// The latest run then.
+    /// The latest run when the job started.
     pub(super) run_ms: u64,
     pub(super) is_probe: bool,
     pub(super) replicas: Vec<ReplicaId>,
@@ -110,7 +110,7 @@ pub(super) struct Job {
 }
 
 impl Job {
-    /// `taps` are the replicas of one group on this node, by rank, and at least one.
+    /// `taps` are this node's replicas of one group, ordered by rank. It must not be empty.
     pub(super) fn start(site: Arc<Site>, taps: Vec<Tap>, run_ms: u64, task: Task) -> Self {
         let (began, is_probe) = (Instant::now(), matches!(task, Task::Probe));
         let (sender, progress) = watch::channel(Progress {
@@ -193,7 +193,7 @@ impl Work {
         });
     }
 
-    /// Archives segments until one is far enough, or no entry follows.
+    /// Archives segments until `is_far` returns true or no entry follows.
     async fn log(
         &self,
         writer: &Writer,
@@ -222,12 +222,12 @@ impl Work {
     async fn base(&self, target: &Target, task: BaseTask) -> Result<(), Stop> {
         let (tap, row, began_ms) = (&self.taps[0], &task.row, now_ms());
         let (archive, writer) = target.writer().await?;
-        // An archive that the cluster has written before goes on where it ends.
+        // If the cluster has written this archive before, continue at its end.
         let after = match row.archived {
             None => archive.history(tap.group()).await?.latest(),
             known => known,
         };
-        // That also writes a copy of the label that is lost. While the place takes nothing, neither an entry nor a gap is of use.
+        // This also rewrites a lost copy of the label. While the destination rejects writes, a new entry or a gap is pointless.
         target.prove().await?;
         let state = self.freeze(row).await?;
         let (position, level) = (state.position, state.level.level);
@@ -262,7 +262,7 @@ impl Work {
         Ok(())
     }
 
-    /// A state with all that was acknowledged until now. A group without a leader is backed up as this replica has it.
+    /// Freezes a state that has all writes acknowledged so far. Without a leader, it uses this replica's state as it is.
     async fn freeze(&self, row: &GroupBackup) -> Result<Frozen, Stop> {
         let (tap, replicator) = (&self.taps[0], &self.site.local.replicator);
         let behind = || Stop::Failed("the replica here is behind its group".to_owned());
@@ -285,7 +285,7 @@ impl Work {
             .ok_or_else(behind)
     }
 
-    /// Has the log go on at a state. Returns false if another node has got further meanwhile.
+    /// Resumes the archived log at `at`. Returns false if another node has advanced it meanwhile.
     async fn resume(&self, gap: Option<(Lost, LogPosition)>, row: &GroupBackup, at: LogPosition) -> Result<bool, Stop> {
         let group = self.taps[0].group();
         let command = ResumeBackupLog {

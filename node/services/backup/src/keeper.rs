@@ -1,8 +1,8 @@
-//! The worker by which each node writes its share of the backup. `plan` decides, `duty` remembers, `job` writes.
+//! The worker that writes this node's share of the backup. `plan` decides, `duty` tracks the state, and `job` writes.
 //!
 //! Invariants
-//! - A round waits for no place and no change of the directory. So a replica that stops is let go of within seconds.
-//! - While the directory cannot be read, the work goes on by what it said last.
+//! - A round never waits for the destination or for a directory change, so a stopping replica is released within seconds.
+//! - While the directory is unreadable, work continues with the last state that was read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -27,13 +27,13 @@ use super::readback::Readback;
 use super::report::without_the_absent;
 use super::{BackupStatus, Target, wrappers};
 
-/// See the module.
+/// The backup worker of a node.
 pub struct BackupKeeper(pub Arc<NodeContext>, pub Directory, pub BackupStatus);
 
-/// What one round leaves to the next.
+/// State carried from one round to the next.
 #[derive(Default)]
 struct Memory {
-    /// With how far this node had applied the directory's log before it read it.
+    /// The backup state, with the directory's applied index on this node before it was read.
     state: Option<(Option<Token>, BackupState)>,
     site: Option<(BackupPlace, Arc<Site>)>,
     duties: BTreeMap<GroupId, Duty>,
@@ -61,14 +61,14 @@ impl Worker for BackupKeeper {
                 () = memory.ended.notified() => {}
                 () = replicator.applied_beyond(GroupId::SYSTEM, applied), if memory.site.is_some() => {}
             }
-            // One change seldom comes alone.
+            // Debounce: changes usually come in bursts.
             sleep(BACKUP_PAUSE).await;
         }
     }
 }
 
 impl BackupKeeper {
-    /// The node holds all logs from its start. Below the level no backup needs them.
+    /// Waits for the backup level. A node retains all logs from startup; below that level no backup needs them.
     async fn reach_level(&self) {
         let Self(local, directory, _) = self;
         while !local.machines.has_reached(Level::BACKUP) {
@@ -80,13 +80,13 @@ impl BackupKeeper {
         }
     }
 
-    /// Reads the directory if it may have changed, and opens its place.
+    /// Rereads the directory if it may have changed, and opens the destination.
     async fn read(&self, memory: &mut Memory, applied: Option<Token>) {
         let Self(local, directory, _) = self;
         if applied.is_none() || memory.state.as_ref().is_none_or(|(before, _)| *before != applied) {
             match directory.backup(Read::Local).await {
                 Ok(state) => memory.state = Some((applied, state)),
-                Err(error) => tracing::debug!(%error, "the backup goes by what the directory said last"),
+                Err(error) => tracing::debug!(%error, "failed to read the backup state, using the last known one"),
             }
         }
         let Some((_, BackupState { backup, .. })) = &memory.state else {
@@ -114,7 +114,7 @@ impl BackupKeeper {
         }
     }
 
-    /// Returns whether news wait for their report.
+    /// Returns whether updates are waiting to be reported.
     fn round(&self, memory: &mut Memory) -> bool {
         let (local, now_ms) = (&self.0, now_ms());
         let Some((_, state)) = &memory.state else { return false };
@@ -137,7 +137,7 @@ impl BackupKeeper {
         has_news
     }
 
-    /// A series of failures makes one event, and so does its end.
+    /// Emits one event when failures start and one when they end.
     fn note_failure(&self, memory: &mut Memory) {
         let NodeContext {
             journal,
@@ -160,7 +160,8 @@ impl BackupKeeper {
         }
     }
 
-    /// Sends the news of all groups in one command, unless the one before is under way or young. Returns whether there are any.
+    /// Reports the updates of all groups in one command, unless the last report is in flight or too recent. Returns whether there
+    /// are updates.
     fn report(&self, memory: &mut Memory, state: &BackupState, now_ms: u64) -> bool {
         let node = self.0.id;
         let news =
@@ -175,7 +176,7 @@ impl BackupKeeper {
             let (directory, epoch_ms) = (self.1.clone(), state.backup.epoch_ms);
             let task = tokio::spawn(async move {
                 if let Err(error) = directory.change(ReportBackup { epoch_ms, node, groups }).await {
-                    tracing::debug!(%error, "the report of the backup waits for the next round");
+                    tracing::debug!(%error, "failed to report backup progress, will retry");
                 }
             });
             memory.report = Some((Instant::now(), AbortOnDropHandle::new(task)));
@@ -184,7 +185,7 @@ impl BackupKeeper {
     }
 }
 
-/// Starts what is due, as far as there is room. Own groups come before those of other nodes, then those that have waited longest.
+/// Starts due jobs, up to the concurrency limits. This node's own groups come first, then those that have waited longest.
 fn start_jobs(site: &Arc<Site>, state: &BackupState, duties: &mut BTreeMap<GroupId, Duty>, now_ms: u64) {
     let (mut logs, mut bases) = (Vec::new(), Vec::new());
     for &group in state.groups.keys() {

@@ -36,7 +36,7 @@ pub use self::target::{Target, configured, wrappers};
 /// The latest state of the backup that this node has seen.
 pub type BackupStatus = watch::Sender<Arc<Seen>>;
 
-/// A header field as a report has it.
+/// Shortens a header field to one line for a report.
 pub fn one_line(text: &str) -> String {
     let letters = text.chars().take(DELETED_TEXT_CHARS_MAX);
     letters

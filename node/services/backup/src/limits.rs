@@ -1,53 +1,53 @@
-//! Every bound of backups and restores in a node.
+//! Limits of backups and restores in a node.
 
 use std::time::Duration;
 
 use directory::limits::BACKUP_ERROR_BYTES_MAX;
 use replication::limits::PAYLOAD_BYTES_MAX;
 
-/// Time between two looks of a node at the backup of its groups, and the first pause after a failure.
+/// Interval at which a node checks the backup of its groups. Also the initial backoff after a failure.
 pub const BACKUP_EVERY: Duration = Duration::from_secs(1);
-/// Least time between two such looks.
+/// Minimum interval between two such checks.
 pub const BACKUP_PAUSE: Duration = Duration::from_millis(25);
-/// Least time between two reports of a node to the directory.
+/// Minimum interval between two reports of a node to the directory.
 pub const BACKUP_REPORT_EVERY: Duration = Duration::from_millis(500);
-/// Groups that one report tells of.
+/// Groups per report.
 pub const BACKUP_NEWS_AT_ONCE: usize = 256;
-/// Time between two looks at the schedule.
+/// Interval at which the schedule is checked.
 pub const BACKUP_SCHEDULE_EVERY: Duration = Duration::from_secs(5);
 /// Bases that a node writes at once.
 pub const BACKUP_BASES_AT_ONCE: usize = 2;
 /// Groups whose log a node archives at once. It has one segment of each in memory.
 pub const BACKUP_LOGS_AT_ONCE: usize = 4;
-/// Waiting entries of a group that are archived at once, whatever the schedule says.
+/// A backlog of this many entries in a group is archived immediately, regardless of the schedule.
 pub const BACKUP_ENTRIES_HURRY: u64 = 2_000;
-/// How long each replica leaves due work to the one before it.
+/// How long each replica waits for the one ranked before it to do due work.
 pub const BACKUP_TAKE_OVER: Duration = Duration::from_secs(10);
-/// Replicas that take over one after the other. The rest come with the last of them.
+/// Replicas that take over one after the other. The rest take over together with the last of them.
 pub const BACKUP_RANKS_MAX: usize = 5;
 /// How much longer a replica without the needed log waits before it leaves a gap, while another node reports an error.
 pub const BACKUP_GAP_DEFERRED: Duration = Duration::from_secs(3_600);
 /// Time between two reports of a running base.
 pub const BACKUP_CLAIM_EVERY: Duration = Duration::from_secs(2);
-/// How long other nodes leave a base to the node that has last reported it.
+/// How long other nodes leave a base to the node that last reported it.
 pub const BACKUP_CLAIM_LASTS: Duration = Duration::from_secs(60);
 /// How long a base waits for the group's latest position, and then for its replica to get there.
 pub const BACKUP_CATCH_UP_WITHIN: Duration = Duration::from_secs(5);
-/// Longest pause after the log of a group could not be archived.
+/// Maximum backoff after archiving a group's log failed.
 pub const BACKUP_LOG_RETRY_MAX: Duration = Duration::from_secs(30);
-/// Longest pause after a base has failed. Each attempt reads the group's rows again.
+/// Maximum backoff after a base failed. Each attempt reads the group's rows again.
 pub const BACKUP_BASE_RETRY_MAX: Duration = Duration::from_secs(300);
-/// How long an administrator's call waits for a place.
+/// How long an administrator's call waits for the backup destination.
 pub const BACKUP_REACHED_WITHIN: Duration = Duration::from_secs(90);
-/// Time after which a node reads the latest base of a group back from the archive again.
+/// Interval at which a node reads the latest base of a group back from the archive.
 pub const BACKUP_READBACK_EVERY: Duration = Duration::from_secs(3_600);
-/// The same after that has failed.
+/// Retry interval after a failed readback.
 pub const BACKUP_READBACK_RETRY: Duration = Duration::from_secs(10);
 /// Bases that a node reads back at once.
 pub const BACKUP_READBACKS_AT_ONCE: usize = 4;
-/// How long a question for the status of the backup waits until the node has read new bases back.
+/// How long a backup status request waits for the node to read new bases back.
 pub const BACKUP_READBACK_TIMEOUT: Duration = Duration::from_secs(2);
-/// How much later than its schedule says the archived log may be, before the status calls it trouble.
+/// How far the archived log may lag behind its schedule before the status reports a problem.
 pub const BACKUP_LOG_LATE: Duration = Duration::from_secs(300);
 /// The same for the bases of a run.
 pub const BACKUP_RUN_LATE: Duration = Duration::from_secs(86_400);
@@ -62,11 +62,11 @@ pub const BASE_BLOBS_AT_ONCE: usize = 1_024;
 pub const SEGMENTS_AHEAD: usize = 4;
 /// Blobs that a check or a new cluster reads from a backup in one step: 64 MiB at most.
 pub const SEED_BLOBS_AT_ONCE: usize = 256;
-/// Such steps that are under way.
+/// Such steps in flight at once.
 pub const SEED_READS_AT_ONCE: usize = 4;
 /// How long a restore waits for its scratch database to close, before it removes the files.
 pub const SCRATCH_CLOSED_WITHIN: Duration = Duration::from_secs(30);
-/// How often a restore looks whether the disk of its scratch database fills up.
+/// Interval at which a restore checks the free space on the disk of its scratch database.
 pub const SCRATCH_LOOKED_AT_EVERY: Duration = Duration::from_millis(250);
 /// How often a restore asks the nodes of a group how full their shelves are.
 pub const RESTORE_SPACE_INTERVAL: Duration = Duration::from_secs(1);
@@ -75,13 +75,13 @@ pub const RESTORE_SPACE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Time after which those answers include what a restore has written.
 pub const RESTORE_SPACE_DELAY: Duration = Duration::from_secs(3);
 const _: () = assert!(RESTORE_SPACE_DELAY.as_millis() > membership::limits::SPACE_EVERY.as_millis());
-/// Restores of one node: one works, and the others wait.
+/// Restore jobs per node: one runs, and the others wait.
 pub const RESTORE_JOBS_MAX: usize = 16;
-/// A restore ends when its tool has not asked after it for so long.
+/// A restore is cancelled when the tool has not polled it for this long.
 pub const RESTORE_UNASKED_FOR: Duration = Duration::from_secs(30);
-/// Folders after which a report of a restore takes no further account.
+/// A restore report includes no further account once it has this many folders.
 pub const RESTORED_FOLDERS_PER_REPLY: usize = 1_000;
-/// Messages of one account or group that a restore or a check names, if the backup lacks their bodies. It counts all.
+/// Messages with missing bodies that a restore or check lists per account or group. It counts all of them.
 pub const LACKING_NAMED_MAX: usize = 100;
 /// Bytes of the cache of the scratch databases of a check by replay.
 pub const REPLAY_CACHE_BYTES: usize = 64 << 20;

@@ -1,6 +1,6 @@
-//! Reads the bodies of a past state, and finds out which the backup lacks and whose messages they are.
+//! Reads the bodies of a past state, and finds those that the backup lacks and the messages that they belong to.
 //!
-//! Invariant: a damaged file costs only the pieces that are damaged.
+//! Invariant: in a damaged file, only the damaged pieces are lost.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use crate::one_line;
 
 /// The records of some blobs.
 pub(super) struct Records {
-    /// `None` for one that the backup does not have whole.
+    /// `None` for a blob that is missing or damaged in the backup.
     pub(super) records: Vec<(LogIndex, Option<Bytes>)>,
     /// Whether a file of the archive has a fault.
     has_fault: bool,
@@ -41,7 +41,7 @@ pub(super) async fn whole_records(past: &PastGroup, indexes: &[LogIndex]) -> Res
     Ok(Records { records, has_fault })
 }
 
-/// Reads every body that the state of a mail group refers to. The loss says nothing of the group's log.
+/// Reads every body that the state of a mail group refers to. The result does not cover the group's log.
 pub(super) async fn lost_bodies(
     group: GroupId,
     past: &Arc<PastGroup>,
@@ -65,7 +65,7 @@ pub(super) async fn lost_bodies(
     Ok(loss)
 }
 
-/// Adds the unreadable messages of an account, until there are enough names.
+/// Adds the unreadable messages of an account to `names`, up to the limit.
 async fn name_unreadable(store: &Mailstore, of: &AccountSummary, names: &mut Vec<String>) -> anyhow::Result<()> {
     let account = store.account(of.account, of.group);
     let address = of.addresses.first().map(ToString::to_string).unwrap_or_default();

@@ -1,7 +1,7 @@
-//! Groups as they were at a moment, made of an archive on a scratch shelf.
+//! Rebuilds groups at a point in time, from an archive onto a scratch shelf.
 //!
 //! The scratch shelf gets the rows of a base and the log after it. The bodies of the base stay in the archive until they are read.
-//! [`Past`] is a [`GroupClient`] that takes no change, so the usual handles of mail store and directory read it.
+//! [`Past`] is a read-only [`GroupClient`], so the usual mail store and directory handles can read it.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -24,28 +24,28 @@ use tempfile::TempDir;
 
 use super::limits::{SCRATCH_CLOSED_WITHIN, SEGMENTS_AHEAD};
 
-/// How the name of a scratch directory begins.
+/// The name prefix of scratch directories.
 pub(super) const SCRATCH_PREFIX: &str = "scratch-shelf-";
 
-/// Why a past state cannot be had.
+/// Why a past state cannot be rebuilt.
 #[derive(Debug, thiserror::Error)]
 pub enum PastError {
-    /// The archive does not give it.
+    /// Reading the archive failed.
     #[error(transparent)]
     Archive(#[from] ArchiveError),
-    /// Its rows and entries make no state.
+    /// The rows and entries do not form a valid state.
     #[error(transparent)]
     Replay(#[from] ReplayError),
     /// The scratch shelf failed.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
-    /// There is no scratch shelf.
+    /// Creating the scratch directory failed.
     #[error("make a scratch directory: {0}")]
     Scratch(#[from] io::Error),
 }
 
 impl PastError {
-    /// Whether the archive is at fault, so that trying again does not help.
+    /// Whether the archive is at fault, so that a retry will not help.
     pub(super) fn is_of_archive(&self) -> bool {
         matches!(
             self,
@@ -54,7 +54,7 @@ impl PastError {
     }
 }
 
-/// The accounts of a directory that have their mailboxes.
+/// Lists the accounts whose creation has finished.
 pub(super) async fn finished_accounts(directory: &Directory) -> Result<Vec<AccountSummary>, Unavailable> {
     let mut all: Vec<AccountSummary> = Vec::new();
     loop {
@@ -69,7 +69,7 @@ pub(super) async fn finished_accounts(directory: &Directory) -> Result<Vec<Accou
     }
 }
 
-/// One group at a moment. Dropping it removes its scratch shelf.
+/// One group at a point in time. Dropping it removes its scratch shelf.
 pub struct PastGroup {
     group: GroupId,
     replay: Replay,
@@ -79,8 +79,8 @@ pub struct PastGroup {
 }
 
 impl PastGroup {
-    /// Makes the state of a group at `moment_ms`, in milliseconds since 1970, in a new directory within `scratch`. It tells
-    /// `progress` how many of how many steps are done.
+    /// Rebuilds the state of a group at `moment_ms`, in milliseconds since 1970, in a new directory within `scratch`. Calls
+    /// `progress` with the number of finished steps and the total.
     ///
     /// # Errors
     /// See [`PastError`].
@@ -94,7 +94,7 @@ impl PastGroup {
         Self::replay(reader, (group, moment_ms), way, within, progress).await
     }
 
-    /// The same for exactly this state, whatever was archived since.
+    /// Rebuilds exactly the state at `position`, regardless of what was archived since.
     ///
     /// # Errors
     /// See [`PastError`]. [`ReplayError::Unfit`] if the archive no longer leads there.
@@ -152,33 +152,33 @@ impl PastGroup {
         })
     }
 
-    /// Its state.
+    /// The replayed state.
     #[must_use]
     pub fn state(&self) -> &Replay {
         &self.replay
     }
 
-    /// The same, to be changed.
+    /// The replayed state, mutable.
     pub(super) fn state_mut(&mut self) -> &mut Replay {
         &mut self.replay
     }
 
-    /// The gap in which the moment lies. Then this is the last state before the gap.
+    /// The gap that contains the requested time, if any. This is then the last state before the gap.
     #[must_use]
     pub fn gap(&self) -> Option<Gap> {
         self.gap
     }
 
-    /// How many pieces of bodies of its base the archive has lost.
+    /// The number of body pieces of the base that the archive lacks.
     #[must_use]
     pub fn lacking(&self) -> usize {
         self.base.lacking()
     }
 
-    /// The records of blobs, in the order of `indexes`. `None` for one that the backup does not have. Many at once cost few requests.
+    /// Reads blob records in the order of `indexes`, with `None` for those that the backup lacks. Batching saves requests.
     ///
     /// # Errors
-    /// A fault of the archive; what its place or the scratch shelf reports.
+    /// The archive is damaged, or its storage or the scratch shelf fails.
     pub async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
         let of_log = self.replay.blobs(indexes.to_vec()).await?;
         let of_base = self.base.blobs(indexes).await?;
@@ -194,7 +194,7 @@ impl PastGroup {
     }
 }
 
-/// A shelf in a directory that goes with it.
+/// A shelf in a temporary directory that is removed on drop.
 struct Scratch {
     shelf: Shelf,
     dir: Option<TempDir>,
@@ -237,7 +237,7 @@ impl Drop for Scratch {
     }
 }
 
-/// Some groups at one moment, for readers.
+/// A read-only view of some groups at one point in time.
 pub struct Past(BTreeMap<GroupId, Arc<PastGroup>>);
 
 impl Past {

@@ -1,7 +1,7 @@
 //! Decides what a node does for the backup of one group. No I/O, no clock.
 //!
-//! Two nodes that write at once do no harm, so all waiting here only saves work. The exception is [`Lost::Purged`]: there it
-//! keeps a replica from leaving a gap while another one still has the entries.
+//! It is safe for two nodes to write at once, so the delays here only save work. The exception is [`Lost::Purged`], where the
+//! delay stops a replica from leaving a gap while another one still has the entries.
 
 use std::time::Duration;
 
@@ -16,14 +16,14 @@ use super::limits::{BACKUP_ENTRIES_HURRY, BACKUP_GAP_DEFERRED, BACKUP_RANKS_MAX,
 pub(super) enum Lost {
     /// Another replica may still have the entries.
     Purged,
-    /// None has.
+    /// No replica has the entries.
     Recovered,
 }
 
-/// What is known of one group that has a replica here.
+/// The planning inputs for one group that has a replica here.
 pub(super) struct Facts<'a> {
     pub(super) backup: &'a Backup,
-    /// With what this node has written and not yet reported.
+    /// Includes what this node has written but not yet reported.
     pub(super) row: &'a GroupBackup,
     /// Only for the system group.
     pub(super) reports: Option<ReportEntries>,
@@ -32,19 +32,19 @@ pub(super) struct Facts<'a> {
     /// Whether no other node has a replica.
     pub(super) is_alone: bool,
     pub(super) applied: LogIndex,
-    /// Whether a replica has begun here after the archived position. It may lack that log, and replace one that has it.
+    /// Whether a local replica started after the archived position. It may lack that log, and may replace a replica that has it.
     pub(super) has_newcomer: bool,
     pub(super) level: Level,
-    /// With the time since this node found it out.
+    /// With the time since this node detected it.
     pub(super) lost: Option<(Lost, Duration)>,
 }
 
-/// For how long things have been as they are.
+/// How long each condition has lasted.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Waited {
     /// Entries have waited, and the archived position has not moved.
     pub(super) log: Duration,
-    /// A base has been owed, and no other node has worked on it.
+    /// A base has been due, and no other node has worked on it.
     pub(super) base: Duration,
     /// This node has not archived the log.
     pub(super) since_log: Duration,
@@ -84,8 +84,8 @@ impl Facts<'_> {
         self.row.running.is_some_and(|running| running.node != self.node)
     }
 
-    /// Whether this node gives up entries that it has purged. Each other node has had its turn by then. One that reports an error
-    /// may have the entries, and only be kept from writing them.
+    /// Whether this node accepts a gap for entries that it has purged. By then every other node has had a chance to archive them.
+    /// A node that reports an error may have the entries and only be unable to write them.
     pub(super) fn accepts_gap(&self) -> bool {
         let is_other_failing = self.row.error.as_ref().is_some_and(|error| error.node != self.node);
         let turns = self.log_every() + turn_of(BACKUP_RANKS_MAX) + BACKUP_TAKE_OVER;
@@ -127,7 +127,7 @@ impl Facts<'_> {
     }
 }
 
-/// How long a rank leaves work to those before it.
+/// How long a replica of this rank waits for those ranked before it.
 fn turn_of(rank: usize) -> Duration {
     BACKUP_TAKE_OVER.saturating_mul(u32::try_from(rank.min(BACKUP_RANKS_MAX)).unwrap_or(u32::MAX))
 }

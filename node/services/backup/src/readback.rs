@@ -1,5 +1,5 @@
-//! Reads the latest base of each group back from the archive. So every node knows whether that file is whole, and how many pieces
-//! of bodies the base lacks, whichever node wrote it.
+//! Reads the latest base of each group back from the archive. Every node thus knows whether the file is intact and how many body
+//! pieces the base lacks, regardless of which node wrote it.
 //!
 //! Invariant: a result counts only for the base that was read.
 
@@ -16,7 +16,7 @@ use tokio_util::task::AbortOnDropHandle;
 use super::job::Site;
 use super::limits::{BACKUP_READBACK_EVERY, BACKUP_READBACK_RETRY, BACKUP_READBACKS_AT_ONCE};
 
-/// What this node has found in the file of a base.
+/// The result of reading a base back.
 #[derive(Clone, Debug)]
 pub(super) struct Reading {
     pub(super) base: BackupBase,
@@ -28,7 +28,7 @@ pub(super) struct Reading {
 /// The latest reading of each group.
 pub(super) type Readings = BTreeMap<GroupId, Reading>;
 
-/// The readings for one place, and the task that makes new ones.
+/// The readings for one destination, and the task that refreshes them.
 #[derive(Default)]
 pub(super) struct Readback {
     pub(super) readings: Readings,
@@ -55,7 +55,7 @@ impl Reading {
 }
 
 impl Readback {
-    /// Takes the results of its task, and starts the next one if a reading is due.
+    /// Collects the task's results, and starts a new task if a reading is due.
     pub(super) fn advance(&mut self, site: &Arc<Site>, state: &BackupState) {
         if let Some(task) = self.task.take_if(|task| task.is_finished()) {
             self.readings

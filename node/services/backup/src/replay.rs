@@ -21,7 +21,7 @@ use super::{Past, PastGroup};
 /// Checks an archive, with scratch shelves within `scratch`.
 ///
 /// # Errors
-/// When the archive cannot be opened, or place or scratch directory fail. What is wrong with the archive is in the report.
+/// The archive cannot be opened, or its storage or the scratch directory fails. Damage to the archive is in the report.
 pub async fn check_by_replay(order: &ReplayOrder, scratch: &Path) -> anyhow::Result<Replayed> {
     let credential = order.archive.place_password.as_ref();
     let credential = credential.map(|text| serde_json::from_str::<Credential>(&text.0).ok());

@@ -1,4 +1,4 @@
-//! How the backup is, as this node sees it: for administrators and for the metrics.
+//! The backup status as this node sees it, for administrators and metrics.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -15,19 +15,19 @@ use node_base::names::Names;
 use super::limits::{BACKUP_CLAIM_LASTS, BACKUP_LOG_LATE, BACKUP_RUN_LATE};
 use super::readback::Readings;
 
-/// See the module.
+/// A snapshot of the backup status on this node.
 #[derive(Clone, Debug, Default)]
 pub struct Seen {
     pub state: BackupState,
-    /// For how long entries of the replicas here have waited to be archived, in seconds.
+    /// How long entries of the local replicas have waited to be archived, in seconds.
     pub behind_s: BTreeMap<GroupId, u64>,
-    /// What this node has last found in the files of the bases.
+    /// The latest results of reading the bases back.
     pub(super) readings: Readings,
     /// Since when this node has seen a group without a base, in milliseconds since 1970.
     lacks_base_since_ms: Option<u64>,
 }
 
-/// Leaves out what nodes have said that are silent or removed: they cannot take it back.
+/// Drops the errors and claims of dead or removed nodes, which cannot withdraw them.
 pub fn without_the_absent(local: &NodeContext, mut state: BackupState, now_ms: u64) -> BackupState {
     let (health, inventory) = (local.replicator.health(), local.machines.now());
     let is_absent = |node| health.dead.contains(&node) || inventory.has_removed(node);
@@ -41,7 +41,7 @@ pub fn without_the_absent(local: &NodeContext, mut state: BackupState, now_ms: u
 }
 
 impl Seen {
-    /// What is seen next.
+    /// Returns the snapshot that follows this one.
     pub fn then(&self, state: BackupState, behind_s: BTreeMap<GroupId, u64>, now_ms: u64) -> Self {
         let lacks_base = state.groups.values().any(|row| row.base.is_none());
         let since_ms = self.lacks_base_since_ms.unwrap_or(now_ms).max(state.backup.epoch_ms);
@@ -67,7 +67,7 @@ impl Seen {
         })
     }
 
-    /// What is wrong with the latest bases.
+    /// Describes the problems of the latest bases.
     fn base_troubles(&self) -> impl Iterator<Item = String> {
         let readings = || {
             self.state
@@ -90,7 +90,7 @@ impl Seen {
         unreadable.into_iter().chain(lacking)
     }
 
-    /// The groups whose archived log is much later than the schedule says.
+    /// The groups whose archived log lags far behind the schedule.
     pub fn late(&self) -> BTreeSet<GroupId> {
         let allowed_s = self.log_every_s() + BACKUP_LOG_LATE.as_secs();
         let late = self.behind_s.iter().filter(|(_, behind_s)| **behind_s > allowed_s);
@@ -106,7 +106,7 @@ impl Seen {
             .collect()
     }
 
-    /// What is wrong, a sentence each. Nodes that see the same say it in the same words.
+    /// Describes each problem in one sentence. Nodes that see the same problem produce the same text.
     pub fn troubles(&self, names: &Names, now_ms: u64) -> Vec<String> {
         let rows = || self.state.groups.values();
         let failing = rows()
@@ -180,14 +180,14 @@ impl Seen {
         gauge!("holdfast_backup_log_every_seconds").set((is_set_up * self.log_every_s()) as f64);
         gauge!("holdfast_backup_groups_failing").set(rows().filter(|row| row.error.is_some()).count() as f64);
         gauge!("holdfast_backup_gaps_open").set(rows().filter(|row| row.has_open_gap()).count() as f64);
-        // By the last readings, so that a new base does not end an alert before it is read.
+        // Use the last readings, so that a new base does not clear an alert before it is verified.
         let readings = || self.readings.values().map(|reading| &reading.missing_pieces);
         gauge!("holdfast_backup_missing_pieces").set(readings().flatten().sum::<u64>() as f64);
         gauge!("holdfast_backup_bases_unreadable").set(readings().filter(|read| read.is_err()).count() as f64);
     }
 
-    /// The age of the oldest among the groups' latest bases. A group that has none yet counts from when this node saw
-    /// that, or from the set-up if no group has one.
+    /// The age of the oldest of the groups' latest bases. A group without a base counts from when this node noticed that, or from
+    /// the backup's setup if no group has a base.
     fn age_s(&self, now_ms: u64) -> u64 {
         let (backup, rows) = (&self.state.backup, || self.state.groups.values());
         let is_first = rows().all(|row| row.base.is_none());

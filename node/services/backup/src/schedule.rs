@@ -16,7 +16,7 @@ use tokio::time::sleep;
 use super::limits::BACKUP_SCHEDULE_EVERY;
 use super::{BackupStatus, Target, wrappers};
 
-/// See the module.
+/// Starts scheduled backup runs and rewraps the backup's secrets.
 pub struct BackupScheduler {
     /// This node.
     pub local: Arc<NodeContext>,
@@ -37,7 +37,7 @@ impl Worker for BackupScheduler {
             if self.local.replicator.leads(GroupId::SYSTEM)
                 && let Err(error) = self.round(&self.directory).await
             {
-                tracing::debug!(%error, "the schedule of the backup waits for the next round");
+                tracing::debug!(%error, "failed to run the backup schedule, will retry");
             }
         }
     }
@@ -66,7 +66,7 @@ impl BackupScheduler {
     }
 }
 
-/// When the run after the latest one is due, in milliseconds since 1970. `latest` is that one's time in the cluster's zone.
+/// When the next run is due, in milliseconds since 1970. `latest` is the time of the latest run in the cluster's zone.
 ///
 /// A recovered directory may have forgotten a gap, so a run follows its recovery at once.
 pub fn next_run_ms(state: &BackupState, latest: &ZonedDateTime) -> Option<u64> {

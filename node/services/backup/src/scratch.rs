@@ -1,7 +1,7 @@
-//! Where a running node keeps the scratch shelves of restores: in its state directory or on the disk of a shelf, wherever it has
-//! most room.
+//! Chooses where a running node puts the scratch shelves of restores: in its state directory or on the disk of a shelf, whichever
+//! has the most free space.
 //!
-//! Invariant: a restore ends before its scratch shelf makes a shelf refuse mail.
+//! Invariant: a restore fails before its scratch shelf makes a shelf refuse mail.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,14 +19,14 @@ use tokio::time::sleep;
 use super::limits::SCRATCH_LOOKED_AT_EVERY;
 use super::past::{PastGroup, SCRATCH_PREFIX};
 
-/// See the module.
+/// The disks that can hold scratch shelves.
 pub(super) struct ScratchDisks {
     local: Arc<NodeContext>,
     state_dir: PathBuf,
 }
 
 impl ScratchDisks {
-    /// Also removes what a crash has left.
+    /// Also removes scratch shelves left by a crash.
     pub(super) fn new(local: Arc<NodeContext>, state_dir: PathBuf) -> Self {
         let shelves = local.shelves.iter().map(|shelf| shelf.dir().to_owned());
         for dir in shelves.chain([state_dir.clone()]) {
@@ -43,7 +43,7 @@ impl ScratchDisks {
         which: (GroupId, u64),
         progress: impl Fn(usize, usize),
     ) -> anyhow::Result<PastGroup> {
-        // From this mark on, groups drop deleted mail.
+        // Above this threshold, groups drop deleted mail.
         let shelves = self.local.shelves.iter().filter(|shelf| shelf.is_in_use());
         let mut disks: Vec<_> = shelves.map(|shelf| (shelf.dir().to_owned(), Room::NoLeaders)).collect();
         disks.push((self.state_dir.clone(), Room::NoGrowth));
@@ -78,10 +78,10 @@ impl ScratchDisks {
 fn remove_left_overs(dir: &Path) {
     let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     let left = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(SCRATCH_PREFIX));
-    // All names first: a restore may begin meanwhile.
+    // Collect all names first, because a restore may start meanwhile.
     for path in left.map(|entry| entry.path()).collect::<Vec<_>>() {
         if let Err(error) = fs::remove_dir_all(&path) {
-            tracing::warn!(path = %path.display(), %error, "the scratch shelf of an earlier restore stays: remove it");
+            tracing::warn!(path = %path.display(), %error, "failed to remove the scratch shelf of an earlier restore: remove it manually");
         }
     }
 }

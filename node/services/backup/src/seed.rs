@@ -1,6 +1,6 @@
-//! Fills the founding replicas of a node from a backup, before its first start. `docs/developer/backup.md` has the steps.
+//! Seeds the initial replicas of a node from a backup, before its first start. `docs/developer/backup.md` has the steps.
 //!
-//! Invariant: a replica's rows follow from the plan and the backup alone, so they are the same on every node.
+//! Invariant: a replica's rows depend only on the plan and the backup, so they are the same on every node.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -27,14 +27,14 @@ use super::past::finished_accounts;
 use super::survey::reader_of;
 use super::{Past, PastGroup};
 
-/// See the module.
+/// Seeds replicas from one backup.
 pub struct Seeder<'a> {
     restored: &'a Restored,
     found: Found,
     reader: Reader,
     scratch: &'a Path,
     pool: SharedPool,
-    /// By their groups, as the restored directory has them.
+    /// The accounts in the restored directory, by group.
     accounts: BTreeMap<GroupId, Vec<EnsureAccount>>,
 }
 
@@ -144,7 +144,7 @@ impl<'a> Seeder<'a> {
     }
 }
 
-/// The accounts that their groups have to have, each with the quota that counts.
+/// The accounts that must exist in each group, with their effective quotas.
 async fn accounts_of(directory: &Directory) -> anyhow::Result<BTreeMap<GroupId, Vec<EnsureAccount>>> {
     let default_bytes = directory.policy(Read::Local).await?.default_quota_bytes;
     let mut accounts: BTreeMap<GroupId, Vec<EnsureAccount>> = BTreeMap::new();

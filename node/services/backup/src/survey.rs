@@ -1,4 +1,5 @@
-//! Reads a backup once before a cluster is founded from it, and decides what all nodes have to agree on. It writes only scratch files.
+//! Reads a backup once before a cluster is bootstrapped from it, and decides what all nodes must agree on. It writes only scratch
+//! files.
 
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
@@ -24,8 +25,8 @@ use super::missing::lost_bodies;
 use super::past::finished_accounts;
 use super::{Past, PastGroup};
 
-/// Replays every group up to the wanted moment and reads its bodies, so what a backup lacks is known before anything is founded.
-/// The rows lie in the directory for temporary files meanwhile. Blocks.
+/// Replays every group up to the requested time and reads its bodies, so that missing data is known before the bootstrap. The
+/// rows are stored in the temporary directory meanwhile. Blocks.
 ///
 /// # Errors
 /// When the backup cannot be read, or lacks a group.
@@ -112,11 +113,11 @@ pub(super) async fn reader_of(source: &BackupSource) -> anyhow::Result<Reader> {
         .with_context(|| format!("open the backup in {}", source.place))
 }
 
-/// How many numbers a group leaves out that is restored to `position` at `now_ms`. The backup goes on up to `latest`.
+/// How many numbers a group skips when it is restored to `position` at `now_ms`. The backup extends to `latest`.
 fn skipped(position: LogPosition, latest: LogPosition, now_ms: u64) -> u32 {
     // Each later recovery has skipped numbers, too.
     let recoveries = timeline_of(latest.entry).saturating_sub(timeline_of(position.entry));
-    // An old backup is far behind. And a second restore from one backup gets above the numbers of the first.
+    // An old backup is far behind. Adding its age also puts a second restore from the same backup above the numbers of the first.
     let seconds = now_ms.saturating_sub(position.time_ms) / 1_000;
     u32::try_from((recoveries + 1) * u64::from(NUMBERS_SKIPPED) + seconds).unwrap_or(u32::MAX)
 }

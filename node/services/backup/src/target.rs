@@ -1,4 +1,4 @@
-//! The place that the cluster writes to, with what a node needs for it, and how the directory keeps that.
+//! The backup destination with its key and credential, and how the directory stores them.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use membership::context::NodeContext;
 use membership::keys::Wrappers;
 use minicbor::bytes::ByteVec;
 
-/// See the module.
+/// A backup destination that this node can write to.
 pub struct Target {
     pub address: Address,
     pub credential: Credential,
@@ -30,7 +30,7 @@ impl Target {
         })
     }
 
-    /// Reads what [`Target::wrap`] has made.
+    /// The inverse of [`Target::wrap`].
     pub(super) fn open(place: &BackupPlace, wrappers: &Wrappers) -> anyhow::Result<Self> {
         let secrets = wrappers.open_key(&place.wrapped).and_then(|plain| {
             let (key, credential): (ByteVec, ByteVec) = minicbor::decode(&plain).ok()?;
@@ -42,7 +42,7 @@ impl Target {
         Self::new(place.address.parse()?, credential, key)
     }
 
-    /// What the directory keeps of it.
+    /// Wraps the secrets for storage in the directory.
     pub fn wrap(&self, wrappers: &Wrappers) -> anyhow::Result<BackupPlace> {
         let secrets = (
             ByteVec::from(self.key.to_bytes()),
@@ -54,13 +54,13 @@ impl Target {
         })
     }
 
-    /// Reads the label anew each time: somebody may have mounted another disk.
+    /// Rereads the label on every call, because another disk may have been mounted.
     pub async fn writer(&self) -> Result<(Archive, Writer), ArchiveError> {
         let archive = Archive::open(self.place.clone()).await?;
         Ok((archive.clone(), Writer::new(archive, self.key.clone())?))
     }
 
-    /// Shows that this node can write to the archive, and adds at most a lost copy of its label.
+    /// Verifies that this node can write to the archive. It adds at most a lost copy of the label.
     pub async fn prove(&self) -> Result<(), ArchiveError> {
         let (archive, _) = self.writer().await?;
         Archive::create(self.place.clone(), archive.label().clone()).await?;
@@ -75,7 +75,7 @@ pub async fn wrappers(local: &NodeContext, directory: &Directory, read: Read) ->
     opened.context("this node does not have the secrets of the cluster yet")
 }
 
-/// The place that the cluster writes to, if it has one.
+/// Returns the configured backup destination, if any.
 pub async fn configured(local: &NodeContext, directory: &Directory) -> anyhow::Result<Option<(Address, Credential)>> {
     if directory.level(Read::Fresh).await? < Level::BACKUP {
         return Ok(None);

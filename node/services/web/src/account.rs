@@ -1,10 +1,10 @@
-//! The page on which owners change their password, and make and take back app passwords.
+//! The page on which account owners change their password, and create and revoke app passwords.
 //!
 //! Invariants
-//! - Every form carries the account's own password, which is checked and throttled as any log-in. There is no cookie and no
-//!   session. So every node can take the next request, and a form on another site has nothing to ride on.
+//! - Every form carries the account's main password, which is checked and throttled like any login. There is no cookie or
+//!   session, so any node can serve the next request and cross-site request forgery has no session to use.
 //! - Nothing is shown or changed before ReadIndex has confirmed that password.
-//! - No answer repeats a password that was typed.
+//! - No response echoes a submitted password.
 
 mod change;
 #[cfg(test)]
@@ -30,7 +30,7 @@ use super::server::Visitor;
 use super::{Refusal, rendered};
 use crate::WebContext;
 
-/// What the page works with.
+/// The state of the page's handlers.
 #[derive(Clone)]
 struct Desk {
     context: Arc<WebContext>,
@@ -52,9 +52,9 @@ struct Fields {
     password: String,
     new: String,
     again: String,
-    /// Of an app password that is to be made.
+    /// The name of the app password to create.
     name: String,
-    /// Of one that is to be taken back.
+    /// The id of the app password to revoke.
     id: u64,
 }
 
@@ -68,7 +68,7 @@ enum Action {
     TakeBack,
 }
 
-/// What came of a form.
+/// The result of a submitted form.
 struct Notice {
     status: StatusCode,
     text: String,
@@ -89,14 +89,14 @@ struct Page {
     host: String,
     address: String,
     notice: Option<Notice>,
-    /// Whether some people may have no password.
+    /// Whether an OAuth issuer is configured, so that some users may have no password.
     has_issuer: bool,
     /// `None` for the form that signs in.
     signed_in: Option<SignedIn>,
 }
 
 struct SignedIn {
-    /// Whether the cluster is at the level of app passwords.
+    /// Whether the cluster's level supports app passwords.
     has_app_passwords: bool,
     rows: Vec<Row>,
 }
@@ -120,7 +120,7 @@ async fn sign_in(State(desk): State<Desk>) -> Page {
     desk.page(String::new(), None, None)
 }
 
-/// Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with neither is no browser's.
+/// Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with neither is not from a browser.
 fn is_from_another_site(headers: &HeaderMap, uri: &Uri) -> bool {
     if let Some(site) = headers.get("sec-fetch-site") {
         return site != "same-origin" && site != "none";
@@ -140,7 +140,7 @@ async fn submit(
     headers: HeaderMap,
     form: Result<Form<Fields>, FormRejection>,
 ) -> Result<Page, Refusal> {
-    // Another site could use up the guesses of its visitor's network.
+    // Another site could use up the login attempts of its visitor's network.
     if is_from_another_site(&headers, &uri) {
         return Err(Refusal::new(
             StatusCode::FORBIDDEN,
@@ -166,7 +166,7 @@ async fn submit(
         client,
         has_app_passwords: level >= Level::APP_PASSWORDS,
     };
-    // A task of its own: the log has the change, even if the client hangs up.
+    // Spawn a task, so that the change is logged even if the client disconnects.
     let failed = |_| {
         Refusal::new(
             StatusCode::INTERNAL_SERVER_ERROR,
@@ -209,7 +209,7 @@ impl Desk {
     }
 }
 
-/// Why somebody is not let in.
+/// The notice for a failed login.
 fn refusal(error: &LoginError) -> Notice {
     match error {
         LoginError::Denied => Notice::new(

@@ -1,6 +1,6 @@
 //! The administrator's part of the service page: nodes, shelves, groups, what would be survived, queues, and lists.
 //!
-//! The link of `holdfast sign-in` carries a pass. The browser keeps that as a cookie, which every node accepts.
+//! The link from `holdfast sign-in` carries a pass. The browser stores it as a cookie, which every node accepts.
 //!
 //! Invariant: these pages change nothing in the cluster.
 
@@ -46,7 +46,7 @@ struct Link {
     pass: String,
 }
 
-/// Takes the pass out of the address bar.
+/// Moves the pass from the URL into a cookie.
 async fn sign_in(State(site): State<Arc<Site>>, Query(link): Query<Link>) -> Result<impl IntoResponse, Refusal> {
     let text = "This link is incomplete, or its time is over. Run holdfast sign-in for a new one.";
     let pass = check(&site, &link.pass).ok_or_else(|| Refusal::new(StatusCode::FORBIDDEN, text))?;
@@ -73,10 +73,10 @@ fn signed_in(site: &Site, headers: &HeaderMap) -> Option<Pass> {
     check(site, cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE))?)
 }
 
-/// What waits in one group.
+/// The queue of one group.
 struct Queue {
     group: GroupId,
-    /// `None` if the group does not answer. Else how much waits for accounts here and for other sites, in words, and since when.
+    /// The local and outbound queue depths as text, and the time of the oldest entry. `None` if the group does not answer.
     waiting: Option<(String, String, Time)>,
 }
 
@@ -125,7 +125,7 @@ async fn rules(site: &Site, end: Instant) -> Option<Vec<RuleRow>> {
     Some(rules)
 }
 
-/// `None` if nothing waits.
+/// Returns `None` if the queue is empty.
 async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
     let Ok(Ok(depth)) = timeout_at(end, queue_depth(&site.context.store, group)).await else {
         return Some(Queue { group, waiting: None });
@@ -144,7 +144,7 @@ async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
 }
 
 impl Page<'_> {
-    /// With its class in the style sheet.
+    /// The CSS class and text of the headline.
     fn headline(&self) -> (&'static str, &'static str) {
         match (self.status.is_well(), self.status.is_led()) {
             (true, _) => ("good", "All is in order"),

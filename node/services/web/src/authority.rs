@@ -1,4 +1,4 @@
-//! The cluster's own CA, which people have to install if it has signed the certificate that their programs see.
+//! The cluster's own CA. Users must install it if it signed the certificate that their mail clients see.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -14,10 +14,10 @@ use x509_parser::parse_x509_certificate;
 
 use super::{Refusal, Site};
 
-/// See the module.
+/// The certificate of the cluster's CA.
 pub(super) struct Authority {
     pub(super) certificate: CertificateDer<'static>,
-    /// Its name, as issuers stand in certificates.
+    /// Its subject, as it appears in the issuer field of certificates.
     subject: Vec<u8>,
     /// SHA-256 of the certificate, as programs show it.
     pub(super) fingerprint: String,
@@ -42,7 +42,7 @@ impl Authority {
 }
 
 impl Site {
-    /// The CA, if mail programs need it now. Nobody is asked to trust it without need.
+    /// Returns the CA only if mail clients currently need it, so that nobody is asked to trust it unnecessarily.
     pub(super) fn needed_authority(&self) -> Option<&Authority> {
         let mut names = self.local.config.service.all_names().into_iter();
         let shown = |name: Domain| self.certificate.for_name(Some(name.as_str())).certified;

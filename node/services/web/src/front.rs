@@ -1,6 +1,6 @@
-//! The service page: what works, how to set up a mail program, and what has happened.
+//! The service page: service status, mail client setup, and recent history.
 //!
-//! Invariant: it needs no majority. What cannot be read is said to be missing, and the rest is shown.
+//! Invariant: it needs no quorum. Unreadable parts are marked as missing, and the rest is shown.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -26,7 +26,7 @@ use super::limits::{ANNOUNCEMENT_ON_TOP_FOR, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_
 use super::settings::Server;
 use super::{Refusal, Site, Time, rendered};
 
-/// What costs too much to find out for each visitor.
+/// Measurements that are too expensive to repeat for each visitor.
 pub(super) struct Measured {
     time_ms: u64,
     report: Report,
@@ -163,7 +163,7 @@ async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
     rows
 }
 
-/// What the filters that some node lacks mean for users. It names no host and no cause.
+/// Describes for users the effect of filters that some node cannot reach. Names no host and no cause.
 fn absent(rows: &[FilterRow]) -> BTreeSet<&'static str> {
     let sentence = |row: &FilterRow| match (row.defers, row.is_scanner) {
         (true, _) => "A mail filter does not work. Mail from other sites may arrive late.",
@@ -173,7 +173,7 @@ fn absent(rows: &[FilterRow]) -> BTreeSet<&'static str> {
     rows.iter().filter(|row| row.is_absent(rows)).map(sentence).collect()
 }
 
-/// The newest events, also those that the journal has not taken yet.
+/// The newest events, including those not yet in the journal.
 async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
     let directory = &site.context.directory;
     let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
@@ -198,7 +198,7 @@ impl Site {
 }
 
 impl Page<'_> {
-    /// The first thing that a visitor reads, with its class in the style sheet.
+    /// The CSS class and text of the headline.
     fn headline(&self) -> (&'static str, &'static str) {
         match (self.measured.mailboxes, self.measured.report.verdict) {
             (Mailboxes::None, _) => ("bad", "Mailboxes cannot be opened at the moment"),

@@ -1,10 +1,10 @@
-//! Tells users in their own words what the journal of the cluster says. Pure.
+//! Summarizes the cluster's journal for end users. Pure.
 //!
 //! Invariants
-//! - No text of an event gets through: that may name accounts, addresses and paths.
-//! - All events of one trouble make one item, however many nodes report it and however often it comes and goes.
-//! - A node counts as away if it says so, or most others do, or it starts again. A node that is cut off hears nobody, and is
-//!   wrong about them all.
+//! - Event texts are never shown, because they may name accounts, addresses and paths.
+//! - All events of one incident form one item, however many nodes report it and however often it flaps.
+//! - A node counts as down if it says so, if most others do, or if it restarts. A partitioned node wrongly reports all others as
+//!   down.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use node_base::events::EventKind;
 
 use super::limits::{HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN};
 
-/// One thing that has happened.
+/// One history item.
 pub(super) struct Happening {
     /// When it began, in milliseconds since 1970.
     pub(super) time_ms: u64,
@@ -34,16 +34,16 @@ struct Episode {
     topic: Topic,
     began_ms: u64,
     ended_ms: Option<u64>,
-    /// The node was told to stop.
+    /// Whether the shutdown was requested.
     is_planned: bool,
-    /// While only a few nodes say so: these nodes.
+    /// The nodes that report it, while they are too few to confirm it.
     only_said_by: Option<BTreeSet<NodeId>>,
 }
 
 #[derive(Default)]
 struct Episodes(Vec<Episode>);
 
-/// What `events` mean for the users of a cluster with so many nodes, the oldest first.
+/// Summarizes `events` for the users of a cluster with this many nodes, oldest first.
 pub(super) fn of(mut events: Vec<Event>, nodes: usize, name_of: impl Fn(NodeId) -> String) -> Vec<Happening> {
     events.sort_by_key(|event| event.time_ms);
     let mut episodes = Episodes::default();
@@ -92,7 +92,7 @@ impl Episodes {
         }
     }
 
-    /// Where the episode of a topic is that goes on, or has only just ended.
+    /// The index of the topic's episode that is ongoing or has just ended.
     fn present(&self, topic: Topic, now_ms: u64) -> Option<usize> {
         let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < TROUBLES_JOINED_WITHIN.as_millis();
         let last = self.0.iter().rposition(|episode| episode.topic == topic);
@@ -121,7 +121,7 @@ impl Episodes {
     }
 
     fn started(&mut self, node: NodeId, now_ms: u64) {
-        // A new process never takes back what the old one has said of others.
+        // A restarted node never retracts what its previous process reported about others.
         let is_its_word = |witnesses: &BTreeSet<NodeId>| witnesses.iter().eq([&node]);
         self.0.retain(|old| !old.only_said_by.as_ref().is_some_and(is_its_word));
         let topic = match self.present(Topic::Away(node), now_ms) {
@@ -171,7 +171,7 @@ mod tests {
 
     use super::*;
 
-    /// Events of three nodes, each as the second, the node that tells it, its kind, and the node or shelf that it is about.
+    /// Events of three nodes, each given as its second, the reporting node, its kind, and the node or shelf that it is about.
     fn told(events: &[(u64, u8, &str, u8)]) -> Vec<String> {
         let event = |&(time_s, node, kind, about): &(u64, u8, &str, u8)| Event {
             time_ms: time_s * 1_000,

@@ -1,6 +1,7 @@
-//! Shares one measurement among all who ask within a short time.
+//! Caches one measurement for all requests within a short time.
 //!
-//! Invariant: however many visitors come or hang up, one measurement begins in [`MEASURED_EVERY`]. Without visitors, none does.
+//! Invariant: at most one measurement starts per [`MEASURED_EVERY`], however many visitors connect or disconnect. Without
+//! visitors, none starts.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -12,7 +13,7 @@ use super::limits::MEASURED_EVERY;
 
 type Measurement<T> = Shared<BoxFuture<'static, Option<Arc<T>>>>;
 
-/// See the module.
+/// A shared, cached measurement.
 pub(super) struct Latest<T>(Mutex<Option<(Instant, Measurement<T>)>>);
 
 impl<T> Default for Latest<T> {
@@ -22,7 +23,8 @@ impl<T> Default for Latest<T> {
 }
 
 impl<T: Send + Sync + 'static> Latest<T> {
-    /// The latest result, or that of `measure` if one is due. `None` if it has panicked. The measurement goes on without its caller.
+    /// Returns the cached result, or runs `measure` if it is stale. Yields `None` after a panic. The measurement continues if the
+    /// caller is dropped.
     pub(super) fn get(&self, measure: impl Future<Output = T> + Send + 'static) -> Measurement<T> {
         let mut latest = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         latest.take_if(|(began, _)| began.elapsed() >= MEASURED_EVERY);

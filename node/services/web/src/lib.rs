@@ -1,13 +1,14 @@
-//! The HTTP server of a node (DESIGN D34): all that browsers and mail programs fetch from it.
+//! The HTTP server of a node (DESIGN D34), for browsers and mail clients.
 //!
-//! `server` speaks HTTP. `front` is the service page, `admin` its part for administrators, `account` that for owners of
-//! passwords, `settings` what mail clients look up, `mta_sts` what other servers do. The templates are in `node/templates`.
+//! `server` implements HTTP. `front` is the service page, `admin` its part for administrators, and `account` the page for account
+//! owners. `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
+//! `node/services/web/templates`.
 //!
 //! Invariants
-//! - The port for HTTP serves no page and no settings. It leads to HTTPS, even while that is down (incident i27).
-//! - Without an account's password, no answer depends on whether it exists.
+//! - The HTTP port serves no pages and no settings. It redirects to HTTPS, even while that is down (incident i27).
+//! - Without an account's password, no response reveals whether the account exists.
 //!
-//! Must not know: how ports are taken, what a mailbox holds.
+//! Must not know: how ports are bound, what a mailbox holds.
 
 mod account;
 mod admin;
@@ -49,10 +50,10 @@ use self::reports::Reports;
 pub use self::server::WebServer;
 use self::settings::Server;
 
-/// Browsers then use nothing but HTTPS for this name, for half a year.
+/// HSTS: browsers use only HTTPS for this name, for half a year.
 const ONLY_HTTPS: HeaderValue = HeaderValue::from_static("max-age=15552000");
 
-/// What all pages work with.
+/// State shared by all pages.
 struct Site {
     context: Arc<WebContext>,
     local: Arc<NodeContext>,
@@ -65,7 +66,7 @@ struct Site {
     reports: Reports,
 }
 
-/// Puts the routes of both ports together. `tls` is what mail programs are met with. Blocks.
+/// Builds the routes of both ports. `tls` is the configuration used for mail clients. Blocks.
 ///
 /// # Errors
 /// When the certificate of the CA cannot be read.
@@ -146,7 +147,7 @@ impl Site {
         &self.context.settings.host
     }
 
-    /// A time, as people at this site read it.
+    /// Formats a time in the cluster's time zone.
     fn time(&self, time_ms: u64) -> Time {
         let time = self.context.zone.at(time_ms);
         Time {
@@ -159,7 +160,7 @@ impl Site {
 
 /// A time in three forms.
 struct Time {
-    /// For programs.
+    /// Machine-readable.
     exact: String,
     /// Day and minute.
     minute: String,
@@ -167,7 +168,7 @@ struct Time {
     second: String,
 }
 
-/// A page that says why there is no other.
+/// An error page.
 #[derive(Debug, Template)]
 #[template(path = "refusal.html")]
 struct Refusal {

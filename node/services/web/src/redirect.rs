@@ -1,6 +1,6 @@
-//! Leads from HTTP to HTTPS.
+//! Redirects from HTTP to HTTPS.
 //!
-//! Invariant: the target is always a name of the service. So the certificate covers it, and nobody can send a visitor elsewhere.
+//! Invariant: the target is always a name of the service, so the certificate covers it and there is no open redirect.
 //! `autoconfig.example.org` therefore needs no certificate of its own.
 
 use axum::Router;
@@ -12,7 +12,7 @@ use mail_model::Domain;
 /// Where this node serves HTTPS.
 #[derive(Clone)]
 pub(super) struct Origin {
-    /// At least one. The first is the usual one.
+    /// Not empty. The first is the default.
     names: Vec<Domain>,
     port: u16,
 }
@@ -30,7 +30,7 @@ impl Origin {
     }
 }
 
-/// The name by which a client has asked, without the port.
+/// The host name of the request, without the port.
 pub(super) fn asked_name(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
     let of_header = || Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok();
     let authority = uri.authority().cloned().or_else(of_header)?;
@@ -38,7 +38,7 @@ pub(super) fn asked_name(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
     Domain::new(authority.host()).ok()
 }
 
-/// Answers every request that no other route takes. Without an origin, HTTPS is switched off.
+/// The fallback for requests that match no other route. Without an origin, HTTPS is disabled.
 pub(super) fn routes(origin: Option<Origin>) -> Router {
     Router::new().fallback(
         async move |method: Method, uri: Uri, headers: HeaderMap| match &origin {

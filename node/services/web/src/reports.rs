@@ -13,7 +13,7 @@ use tokio::time::timeout;
 
 use super::limits::REPORT_WITHIN;
 
-/// See the module.
+/// Collects the reports of all nodes.
 pub(super) struct Reports {
     pub(super) local: Arc<NodeContext>,
     pub(super) report: ReportFn,

@@ -1,8 +1,8 @@
-//! Speaks HTTP/1.1 and 2 on one connection.
+//! Serves HTTP/1.1 and HTTP/2 on one connection.
 //!
 //! Invariants
-//! - Every answer forbids caching (incident i16), scripts, frames, and anything from another site.
-//! - A connection ends in time, whatever the client does.
+//! - Every response forbids caching (incident i16), scripts, frames, and content from other sites.
+//! - Every connection has a deadline, whatever the client does.
 
 use std::convert::Infallible;
 use std::net::IpAddr;
@@ -48,7 +48,7 @@ const EVERY_ANSWER: [(HeaderName, &str); 4] = [
 #[derive(Clone, Copy)]
 pub(super) struct Visitor(pub(super) IpAddr);
 
-/// See the module. Cheap to clone.
+/// The HTTP and HTTPS server. Cheap to clone.
 #[derive(Clone)]
 pub struct WebServer {
     plain: Router,
@@ -59,7 +59,7 @@ pub struct WebServer {
 }
 
 impl WebServer {
-    /// Serves `plain` over HTTP and `secure` over HTTPS. Requests from `trusted` are not counted.
+    /// Serves `plain` over HTTP and `secure` over HTTPS. Requests from `trusted` are not rate limited.
     pub(super) fn new(plain: Router, secure: Router, mut tls: ServerConfig, trusted: Networks) -> Self {
         tls.alpn_protocols = vec![HTTP_2.to_vec(), b"http/1.1".to_vec()];
         let [plain, secure] = [plain, secure].map(|routes| routes.layer(DefaultBodyLimit::max(WEB_BODY_BYTES_MAX)));
@@ -84,7 +84,7 @@ impl WebServer {
         let stream = match timeout(HANDSHAKE_WITHIN, Box::pin(self.tls.accept(stream))).await {
             Ok(Ok(stream)) => stream,
             Ok(Err(error)) => return tracing::debug!(%error, "a browser's TLS handshake failed"),
-            Err(_) => return tracing::debug!("a browser's TLS handshake took too long"),
+            Err(_) => return tracing::debug!("a browser's TLS handshake timed out"),
         };
         let builder = match stream.get_ref().1.alpn_protocol() {
             Some(HTTP_2) => builder().http2_only(),
@@ -105,12 +105,12 @@ impl WebServer {
         let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
         if timeout(WEB_CONNECTION_KEPT, connection.as_mut()).await.is_err() {
             connection.as_mut().graceful_shutdown();
-            // How a stranger's connection ends is no news.
+            // Errors on an unauthenticated connection are not worth logging.
             let _ = timeout(WEB_ANSWER_WITHIN, connection).await;
         }
     }
 
-    /// Counts a request, unless the client has made too many.
+    /// Applies the request rate limit. Returns whether the request is admitted.
     fn admit_request(&self, client: Client) -> bool {
         let mut requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
         let is_admitted = requests.wait(client).is_zero();
@@ -167,7 +167,7 @@ mod tests {
         WebServer::new(routes, Router::new(), tls, Networks::default())
     }
 
-    /// What a stranger reads who sends this, and then waits.
+    /// Returns what a client reads if it sends this and then waits.
     async fn heard(server: &WebServer, sent: &str) -> String {
         let (mut near, far) = tokio::io::duplex(1 << 20);
         near.write_all(sent.as_bytes()).await.unwrap();

@@ -1,7 +1,7 @@
-//! An administrator steers mail for other sites.
+//! Administrator actions on the outbound queue.
 //!
-//! Invariant: a recipient whom the filter does not select is never held, released or given up. The queue changes the recipients of
-//! one message at one domain only together.
+//! Invariant: a recipient that the filter does not select is never held, released, bounced or removed. The queue can only change
+//! all recipients of one message at one domain together.
 
 use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter, QueueRow};
 use delivery::DeliveryContext;

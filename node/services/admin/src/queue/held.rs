@@ -1,8 +1,8 @@
-//! Tells administrators of mail that an allowance holds: by an event, and in `holdfast status` as long as it waits. The status
-//! also has what is held since the cluster was restored.
+//! Reports mail that is held by a sending limit: with an event, and in `holdfast status` while it waits. The status also shows
+//! mail that is held because the cluster was restored.
 //!
-//! Each node watches the groups that it leads. It reads the queue, so a crash after the `250` hides nothing. A new leader tells the
-//! event again.
+//! Each node watches the groups that it leads. It reads the queue, so a crash after the `250` hides nothing. A new leader emits
+//! the event again.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep};
 use super::scan::Scan;
 use crate::limits::{HELD_EVERY, HELD_READ_AGAIN_AFTER};
 
-/// What was found last in the groups that this node leads. Cheap to clone.
+/// The held mail last found in the groups that this node leads. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct Held(Arc<Mutex<Vec<HeldRow>>>);
 
@@ -29,21 +29,21 @@ impl Held {
     }
 }
 
-/// See the module.
+/// The worker that counts held mail and reports it.
 pub struct HeldWatch {
     pub context: Arc<DeliveryContext>,
     pub journal: Journal,
     pub held: Held,
 }
 
-/// What one reading of a queue has found.
+/// The result of one scan of a queue.
 struct Reading {
     at: Instant,
     /// The number of held rows in the queue's summary.
     held: u64,
-    /// How many deliveries each allowance holds.
+    /// The number of held deliveries per sending limit.
     deliveries: BTreeMap<String, u64>,
-    /// How many are held since the cluster was restored.
+    /// The number of deliveries held because the cluster was restored.
     restored: u64,
 }
 
@@ -73,7 +73,7 @@ impl Worker for HeldWatch {
             readings.retain(|group, _| groups.contains(group));
             for group in groups {
                 if let Err(error) = self.look(group, &mut readings).await {
-                    tracing::debug!(%group, %error, "held mail is counted later");
+                    tracing::debug!(%group, %error, "failed to count held mail, will retry");
                 }
             }
             let rows = readings.values().flat_map(Reading::rows).collect();
@@ -91,7 +91,7 @@ impl HeldWatch {
             readings.remove(&group);
             return Ok(());
         }
-        // While a flood goes on, the number only grows. A release shows at once.
+        // During a flood the count only grows, so skip the scan. A release still shows at once.
         if before.is_some_and(|before| before.held <= held && before.at.elapsed() < HELD_READ_AGAIN_AFTER) {
             return Ok(());
         }

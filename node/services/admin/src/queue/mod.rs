@@ -1,5 +1,4 @@
-//! Lists, counts and changes what waits in a mail group: first its deliveries to accounts here, then its mail for other sites,
-//! then its undeliverable mail.
+//! Lists, counts and changes the queued mail of a group: first local deliveries, then outbound mail, then undeliverable mail.
 
 mod change;
 mod held;
@@ -80,7 +79,7 @@ async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<Que
         Err(error) if changed == QueueChanged::default() => return Err(error),
         Err(error) => return Err(Fail::uncertain(error)),
     }
-    // Mail for accounts here is never held.
+    // Local deliveries are never held.
     if !matches!(action, QueueAction::Hold | QueueAction::Release) {
         let worker = QueueWorker::new(context);
         match Box::pin(worker.change(group, action, &call.filter)).await {

@@ -1,4 +1,4 @@
-//! Mail for other sites as administrators see it: a row for each recipient who waits.
+//! Lists outbound mail for administrators: one row per pending recipient.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use mail_model::{AccountId, GroupId, Mailbox, original_address};
 use mailstore::query::{OutboundEntry, UndeliverableEntry};
 use mailstore::record::{Hold, LastWords, NoticesTo, Originator, OutboundRecipient, UndeliverableTo};
 
-/// Makes such rows, and remembers what the accounts in them are called.
+/// Builds the rows, and caches the addresses of their accounts.
 pub(super) struct Rows<'d> {
     directory: &'d Directory,
     group: GroupId,
@@ -55,7 +55,7 @@ impl<'d> Rows<'d> {
         row.listed().map(listed).collect()
     }
 
-    /// One for each recipient of the message, in their order.
+    /// Returns one row per recipient of the message, in order.
     pub(super) async fn of_undeliverable(&mut self, entry: &UndeliverableEntry) -> Vec<QueueRow> {
         let UndeliverableEntry { name, message } = entry;
         let charged_to = self.charged_to(&message.envelope.originator).await;
@@ -97,7 +97,7 @@ impl<'d> Rows<'d> {
     }
 }
 
-/// People know forwarded mail by its first sender, not by the rewritten one.
+/// Forwarded mail is listed under its original sender, not the rewritten one.
 fn first_sender(notices_to: &NoticesTo) -> String {
     match notices_to {
         NoticesTo::Known(sender) | NoticesTo::Unproven(sender) => sender.to_string(),

@@ -1,4 +1,4 @@
-//! Reads both queues of a group, and its undeliverable mail, page by page. It asks the nearest replica, and needs no majority.
+//! Reads both queues of a group, and its undeliverable mail, page by page. It reads the nearest replica and needs no quorum.
 
 use cluster_config::admin::{QueueFilter, QueueRow};
 use delivery::{DeliveryContext, listed};
@@ -10,22 +10,22 @@ use mailstore::{DeliveryId, Mailstore, StoreError};
 use super::rows::Rows;
 use crate::limits::QUEUE_ROWS_MAX;
 
-/// Begins a place among the undeliverable mail.
+/// The prefix of a cursor into the undeliverable mail.
 const UNDELIVERABLE: &str = "undeliverable";
 
-/// See the module.
+/// A paged scan of a group's queued mail.
 pub(super) struct Scan<'s> {
     store: &'s Mailstore,
     group: GroupId,
     rows: Rows<'s>,
     at: Place,
-    /// Deliveries to accounts here that an earlier scan has read.
+    /// The number of local deliveries that an earlier scan has read.
     known: usize,
     reads_undeliverable: bool,
 }
 
 enum Place {
-    /// Behind so many deliveries to accounts here, the last of which is this.
+    /// After this many local deliveries, with the last of them.
     Here(usize, Option<Box<QueuedDelivery>>),
     Outbound(Option<OutboundName>),
     Undeliverable(Option<OutboundName>),
@@ -43,13 +43,13 @@ impl<'s> Scan<'s> {
         }
     }
 
-    /// The same scan, with the undeliverable mail if `filter` asks for that.
+    /// Includes undeliverable mail if `filter` asks for it.
     pub(super) fn for_filter(mut self, filter: &QueueFilter) -> Self {
         self.reads_undeliverable = filter.asks_for_undeliverable();
         self
     }
 
-    /// The next rows, which may be none; `None` at the end.
+    /// Returns the next rows, possibly empty, or `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
         if let Place::Here(read, last) = &mut self.at {
             let mut page = self.store.queued(self.group, u64::MAX, last.as_deref()).await?;
@@ -85,7 +85,7 @@ impl<'s> Scan<'s> {
         Ok(Some(rows))
     }
 
-    /// Where it stands after a page, for [`Self::go_on_from`].
+    /// Returns the cursor after a page, for [`Self::go_on_from`].
     pub(super) fn place(&self) -> String {
         let written = |name: &OutboundName| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
         match &self.at {
@@ -97,7 +97,7 @@ impl<'s> Scan<'s> {
         }
     }
 
-    /// `None` if `place` is none.
+    /// Resumes at a cursor. Returns `None` if `place` is invalid.
     pub(super) fn go_on_from(&mut self, place: &str) -> Option<()> {
         let name = |queued_ms: &str, delivery, number: &str| {
             Some(OutboundName {
@@ -117,19 +117,19 @@ impl<'s> Scan<'s> {
     }
 }
 
-/// How much waits in a group.
+/// The queue depth of a group.
 pub struct Depth {
-    /// Deliveries to accounts here. Counting ends above [`QUEUE_ROWS_MAX`].
+    /// Local deliveries. Counting stops above [`QUEUE_ROWS_MAX`].
     pub here: usize,
-    /// Messages for other sites, once for each domain.
+    /// Outbound messages, counted once per domain.
     pub outbound: u64,
-    /// Those of them that are held.
+    /// Outbound messages that are held.
     pub held: u64,
     /// When the oldest of all was queued, in milliseconds since 1970.
     pub oldest_ms: Option<u64>,
 }
 
-/// Counts without reading the mail for other sites, of which there may be much.
+/// Counts queued mail without scanning the outbound queue, which may be large.
 pub async fn depth(store: &Mailstore, group: GroupId) -> Result<Depth, StoreError> {
     let mut here: Vec<QueuedDelivery> = Vec::new();
     while here.len() <= QUEUE_ROWS_MAX {

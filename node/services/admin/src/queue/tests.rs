@@ -1,4 +1,4 @@
-//! Pages and changes, against a node in memory.
+//! Tests of queue listing and changes, against an in-memory node.
 
 mod undeliverable;
 

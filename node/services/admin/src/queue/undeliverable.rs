@@ -63,7 +63,7 @@ fn fail(error: NotReleased) -> Fail {
 impl Change<'_> {
     async fn run(&mut self, action: QueueAction, filter: &QueueFilter) -> Result<(), StoreError> {
         let mut listing = Rows::new(&self.context.directory, self.queue.group());
-        // A released message that fails at once is kept again at the end. This pass must not meet it there.
+        // A released message that fails at once is appended again. This pass must stop before it.
         let mut left = usize::try_from(self.queue.undeliverable_total().await?.messages).unwrap_or(usize::MAX);
         let mut after = None;
         loop {
@@ -90,7 +90,7 @@ impl Change<'_> {
         }
     }
 
-    /// A message that cannot be released stays, and does not hold up the others.
+    /// A message that cannot be released stays, and does not block the others.
     async fn release(&mut self, entry: &UndeliverableEntry, selected: SomeRecipients) {
         let (count, redirect) = (selected.places.len(), self.redirect.as_ref());
         let released = match Instant::now() < self.deadline {

@@ -1,5 +1,5 @@
-//! Tells a moment that the archive does not have yet from one after which nothing has happened. The files alone cannot: an idle
-//! group writes none.
+//! Distinguishes a point in time that is not archived yet from one after which nothing changed. The files alone cannot show this,
+//! because an idle group writes none.
 
 use directory::BackupState;
 use mail_model::{GroupId, LogPosition};
@@ -11,7 +11,7 @@ use replication::GroupClient;
 use super::job::exactly;
 use crate::limits::BACKUP_LOG_LATE;
 
-/// The archive to which the cluster writes, as the directory had it when the job was ordered.
+/// The archive that the cluster writes to, with its state in the directory when the job was submitted.
 pub struct LiveArchive {
     pub state: BackupState,
     pub replicator: NodeReplicator,
@@ -34,7 +34,7 @@ impl LiveArchive {
                 return next.first_ms <= moment_ms;
             }
         }
-        // No replica here can tell the time of the next change. An old one would be archived by now.
+        // No local replica knows the time of the next change. An old change would be archived by now.
         let wait_ms = 1_000 * (self.interval_s() + BACKUP_LOG_LATE.as_secs());
         now_ms() < moment_ms.saturating_add(wait_ms)
     }
@@ -44,7 +44,7 @@ impl LiveArchive {
     }
 }
 
-/// Says where an archive ends, and when it has more if the cluster writes to it.
+/// Describes where an archive ends, and when to retry if the cluster writes to it.
 pub(super) fn ends_at(end_ms: u64, live: Option<&LiveArchive>) -> String {
     let advice = live.map(|live| format!("; try again in {} s", live.interval_s()));
     format!("the archive ends at {}{}", exactly(end_ms), advice.unwrap_or_default())

@@ -1,4 +1,4 @@
-//! Asks the nodes of a group how much their shelves can take before groups drop deleted mail.
+//! Asks the nodes of a group how much free space their shelves have before groups drop deleted mail.
 
 use std::sync::Arc;
 
@@ -32,7 +32,8 @@ impl Gauge for ClusterGauge {
 }
 
 impl ClusterGauge {
-    /// `None` if nothing is known of the shelf: a node that is down holds up no restore, unless it has said that the shelf is full.
+    /// Returns `None` if the shelf's state is unknown. A node that is down blocks a restore only if it reported the shelf as
+    /// full.
     async fn reading(&self, place: ReplicaPlace) -> Option<Reading> {
         let (health, shelf) = (self.local.replicator.health(), self.local.names.place(place.shelf));
         if health.room(place) >= Room::NoLeaders {

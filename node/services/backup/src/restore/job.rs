@@ -1,9 +1,9 @@
-//! One restore: finds accounts in the directory as it was, opens each of their groups once, and brings their mail back.
+//! One restore job: finds the accounts in the past directory, opens each of their groups once, and restores their mail.
 //!
 //! Invariants
-//! - Mail goes to the account that had it. Only if that is gone, and an administrator names its address, it goes to the account
-//!   that has it as its first address today.
-//! - Trouble with one account or group does not stop the others.
+//! - Mail goes to the account that owned it. If that account is gone and an administrator names its address, the mail goes to the
+//!   account that now has this primary address.
+//! - A failure in one account or group does not stop the others.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,25 +25,25 @@ use crate::limits::LACKING_NAMED_MAX;
 use crate::scratch::ScratchDisks;
 use crate::{Past, PastError};
 
-/// See the module.
+/// The inputs of one restore.
 pub struct Job {
-    /// The accounts of today.
+    /// The current directory.
     pub directory: Directory,
     /// Receives the restored mail.
     pub store: Mailstore,
     pub reader: Reader,
     pub order: RestoreOrder,
-    /// What the order says, checked.
+    /// The validated arguments of the order.
     pub accounts: Option<Vec<Address>>,
     pub to: Option<Address>,
     pub filter: RestoreFilter,
-    /// Where the archive ends of groups that the cluster cannot write there now. No file shows that gap yet.
+    /// The last archived position of each group that the cluster currently cannot archive. No file shows that gap yet.
     pub stalled: BTreeMap<GroupId, LogPosition>,
-    /// If the cluster writes to this archive.
+    /// Set if the cluster writes to this archive.
     pub live: Option<LiveArchive>,
 }
 
-/// A group as the archive has it at the moment.
+/// A group rebuilt from the archive at the requested time.
 struct Opened {
     past: Arc<Past>,
     state: LogPosition,
@@ -51,7 +51,7 @@ struct Opened {
     is_behind: bool,
 }
 
-/// An account of the past.
+/// An account in the backup.
 struct Source {
     address: Address,
     id: AccountId,
@@ -97,7 +97,7 @@ impl Job {
         self.order.at_ms.unwrap_or(u64::MAX)
     }
 
-    /// Whether the order names a moment, and takes no earlier state for it.
+    /// Whether the order names a point in time and accepts no earlier state.
     fn is_exact(&self) -> bool {
         self.order.at_ms.is_some() && !self.order.accept_gap
     }
@@ -123,7 +123,7 @@ impl Job {
         }
         let state = past.state().position();
         let is_behind = match &self.live {
-            // The system group is always ahead, by its reports of the backup. `sources` looks for new accounts instead.
+            // The system group is always ahead because of its backup reports. `sources` looks for new accounts instead.
             Some(live) if group != GroupId::SYSTEM => live.lacks_changes(group, state, moment_ms).await,
             _ => false,
         };
@@ -203,7 +203,7 @@ impl Job {
             true => RestoreMode::InPlace {
                 with_copies: order.copies,
             },
-            // Some mail programs keep folders as files, whose names may have no colon.
+            // Some mail clients store folders as files, whose names cannot contain a colon.
             false => RestoreMode::Beside {
                 top: shown(order.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S"),
                 kept_ms: u64::from(order.keep_days) * 86_400_000,
@@ -295,7 +295,7 @@ impl Job {
         Ok(self.reader.archive().history(group).await?.latest() == Some(opened.state))
     }
 
-    /// No quota counts restored mailboxes, so only a restore in place can fill an account.
+    /// Restored mailboxes do not count against the quota, so only an in-place restore can exceed it.
     async fn check_quota(&self, account: &Account, selection: &RestoreSelection) -> anyhow::Result<()> {
         if !self.order.in_place || self.order.over_quota {
             return Ok(());
@@ -352,7 +352,7 @@ async fn find(directory: &Directory, address: &Address) -> anyhow::Result<Option
     Ok(directory.account(id, Read::Fresh).await?.map(|account| (id, account)))
 }
 
-/// The account with an id, if it is the one that was made then. In the archive of another cluster the id means another account.
+/// Looks up an account by id and creation time. In another cluster's archive, the same id is a different account.
 async fn same(directory: &Directory, id: AccountId, created_ms: u64) -> anyhow::Result<Option<directory::Account>> {
     let account = directory.account(id, Read::Fresh).await?;
     Ok(account.filter(|account| account.created_ms == created_ms))
@@ -369,7 +369,7 @@ fn in_a_gap(group: GroupId, gap: Gap) -> String {
     )
 }
 
-/// A moment as `--at` takes it.
+/// Formats a time as `--at` accepts it.
 pub(super) fn exactly(ms: u64) -> String {
     shown(ms, "%Y-%m-%dT%H:%M:%S%.3fZ")
 }

@@ -1,9 +1,9 @@
-//! Restores of accounts into the running cluster, as jobs that the tool follows. [`job`] has the work of one.
+//! Restores accounts into the running cluster, as jobs that the tool polls. [`job`] implements one job.
 //!
 //! Invariants
-//! - A node works on one job at a time. The others wait.
-//! - A job ends when nobody asks after it, and with the node. It leaves nothing to clean up but its scratch shelves.
-//! - The backup key is in the memory of its job, and nowhere else.
+//! - A node runs one job at a time. The others wait.
+//! - A job ends when nobody polls it, or when the node stops. Only its scratch shelves need cleanup.
+//! - The backup key exists only in the memory of its job.
 
 mod archive_end;
 mod gauge;
@@ -35,7 +35,7 @@ pub struct Restores {
     jobs: Mutex<BTreeMap<u64, Arc<Board>>>,
 }
 
-/// What a job has to tell.
+/// The progress that a job shares with the polling tool.
 struct Board(Mutex<News>);
 
 struct News {
@@ -142,7 +142,7 @@ impl Board {
         }
     }
 
-    /// Ends when nobody has asked for a while.
+    /// Completes when nobody has polled for a while.
     async fn unasked(&self) {
         loop {
             let end = self.news().asked + RESTORE_UNASKED_FOR;

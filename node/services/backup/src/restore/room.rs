@@ -1,8 +1,8 @@
-//! Keeps a restore below the mark at which groups drop the deleted mail of all their accounts (DESIGN M15).
+//! Keeps a restore below the disk usage threshold at which groups drop the deleted mail of all their accounts (DESIGN M15).
 //!
 //! Invariants
-//! - A measurement lags behind the writes. So the job subtracts what it reserves, and a new measurement only lowers what is left.
-//! - What is left rises only after a pause without writes, when a measurement includes them all.
+//! - Measurements lag behind writes, so the job subtracts what it reserves, and a new measurement can only lower the budget.
+//! - The budget rises only after a pause in writing, when a measurement includes all writes.
 //! - Bytes count twice while the write-ahead log of a shelf can hold them.
 
 use std::collections::BTreeMap;
@@ -17,22 +17,22 @@ use crate::limits::{RESTORE_SPACE_DELAY, RESTORE_SPACE_INTERVAL};
 
 /// Measures the shelves of a group.
 pub(super) trait Gauge: Send + Sync {
-    /// Leaves out shelves of which nothing is known.
+    /// Omits shelves whose state is unknown.
     fn read(&self, group: GroupId) -> impl Future<Output = Vec<Reading>> + Send;
 }
 
-/// How many bytes a shelf can take before it passes the mark.
+/// How many bytes a shelf can take before it passes the threshold.
 pub(super) struct Reading {
     /// As `node/shelf`.
     pub(super) shelf: String,
     pub(super) room_bytes: u64,
 }
 
-/// What some bytes need on the shelf of a group that has least to spare.
+/// The space that a write needs on the group's shelf with the least headroom.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Estimate {
     pub(super) needed_bytes: u64,
-    /// Its name, and what it has left; `None` if no shelf could be measured.
+    /// That shelf's name and remaining bytes, or `None` if no shelf could be measured.
     pub(super) tightest: Option<(String, u64)>,
 }
 
@@ -40,17 +40,17 @@ pub(super) struct Estimate {
 pub(super) struct RoomGuard<G> {
     gauge: G,
     shelves: BTreeMap<String, Budget>,
-    /// The latest measurement: of which group, when, and the names of its shelves.
+    /// The latest measurement: its group, time and shelf names.
     latest: Option<(GroupId, Instant, Vec<String>)>,
     /// Whether the job has written since its last pause.
     has_written: bool,
 }
 
-/// One shelf, in bytes.
+/// The budget of one shelf, in bytes.
 #[derive(Clone, Copy)]
 struct Budget {
     left: u64,
-    /// How much of the write-ahead log the job has paid for.
+    /// How much write-ahead log space the job has already been charged for.
     logged: u64,
 }
 
@@ -90,7 +90,7 @@ impl<G: Gauge> RoomGuard<G> {
         }
     }
 
-    /// What `bytes` more in a group would need. Before it finds that they do not fit, it waits for an exact measurement.
+    /// Estimates the space for `bytes` more in a group. If they seem not to fit, it first waits for an exact measurement.
     pub(super) async fn estimate(&mut self, group: GroupId, bytes: u64) -> Estimate {
         let is_fresh = |(of, at, _): &(GroupId, Instant, _)| *of == group && at.elapsed() < RESTORE_SPACE_INTERVAL;
         if !self.latest.as_ref().is_some_and(is_fresh) {
@@ -119,7 +119,7 @@ impl<G: Gauge> RoomGuard<G> {
         let readings = self.gauge.read(group).await;
         for reading in &readings {
             let budget = self.shelves.entry(reading.shelf.clone()).or_insert(Budget::UNUSED);
-            // What is only in the log so far will be written once more.
+            // Data that is only in the write-ahead log will be written once more.
             budget.left = budget.left.min(reading.room_bytes.saturating_sub(budget.logged));
         }
         let shelves = readings.into_iter().map(|reading| reading.shelf).collect();
@@ -155,7 +155,7 @@ mod tests {
 
     const GROUP: GroupId = GroupId(1);
 
-    /// A roomy shelf, and one with so many bytes.
+    /// One shelf with ample space, and one with this many bytes.
     impl Gauge for AtomicU64 {
         async fn read(&self, _: GroupId) -> Vec<Reading> {
             let reading = |(shelf, room_bytes): (&str, u64)| Reading {
@@ -191,7 +191,7 @@ mod tests {
         for _ in 0..5 {
             guard.reserve(GROUP, 100).await.unwrap();
         }
-        // They show only now.
+        // The measurement reflects the writes only now.
         guard.gauge.store(500, Ordering::Relaxed);
         assert!(guard.reserve(GROUP, 1).await.unwrap_err().starts_with("stopped: "));
         assert_eq!(began.elapsed(), RESTORE_SPACE_DELAY);

@@ -1,4 +1,4 @@
-//! What the cluster says to its CA (RFC 8555 section 7). Each call can be repeated, also by another node.
+//! ACME requests to the CA (RFC 8555 section 7). Each call can be retried, even by another node.
 //!
 //! Must not know: the directory, when to order.
 
@@ -16,20 +16,20 @@ use rcgen::{CertificateParams, DistinguishedName, KeyPair};
 use super::plan::Setback;
 use super::transport::Transport;
 
-/// How the types of problems begin (RFC 8555 section 6.7).
+/// The prefix of problem types (RFC 8555 section 6.7).
 const PROBLEM: &str = "urn:ietf:params:acme:error:";
 
-/// How far the CA is with an order.
+/// The state of an order at the CA.
 pub(super) enum Progress {
-    /// It checks the challenges, or signs.
+    /// The CA is validating the challenges or signing.
     Pending,
     /// It has issued this chain, in PEM.
     Issued(String),
-    /// It has ended the order.
+    /// The order is invalid.
     Refused(Setback),
 }
 
-/// Makes an account, and so agrees to the CA's terms. Returns its URL and its key (PKCS #8).
+/// Creates an account, which accepts the CA's terms. Returns its URL and its key (PKCS #8).
 pub(super) async fn register(
     transport: &Transport,
     authority: &str,
@@ -60,7 +60,7 @@ pub(super) async fn sign_in(
     Ok(account.await?)
 }
 
-/// Places an order. Returns its URL, and a challenge for each name that the CA has not checked lately.
+/// Places an order. Returns its URL, and a challenge for each name that the CA has not validated recently.
 pub(super) async fn place(
     account: &Account,
     names: &[Domain],
@@ -112,7 +112,7 @@ fn objects_to_replacing(error: &Error) -> bool {
     }
 }
 
-/// Tells the CA that it can check these challenges now.
+/// Signals to the CA that these challenges are ready for validation.
 pub(super) async fn invite(account: &Account, url: &str, challenges: &[Challenge]) -> anyhow::Result<()> {
     let mut order = account.order(url.to_owned()).await?;
     let mut authorizations = order.authorizations();
@@ -131,7 +131,7 @@ pub(super) async fn invite(account: &Account, url: &str, challenges: &[Challenge
     Ok(())
 }
 
-/// Asks how far the order is, and requests the certificate for `key` (PKCS #8) once all names are proved.
+/// Polls the order, and requests the certificate for `key` (PKCS #8) once all names are validated.
 pub(super) async fn pursue(account: &Account, url: &str, names: &[Domain], key: &[u8]) -> anyhow::Result<Progress> {
     let mut order = account.order(url.to_owned()).await?;
     if order.state().status == OrderStatus::Ready {
@@ -175,13 +175,13 @@ async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<Setback>
     Ok(setback)
 }
 
-/// What an error of the calls above means for an order of these names.
+/// Classifies an error from the calls above for an order of these names.
 pub(super) fn setback(error: &anyhow::Error, names: &[Domain]) -> Setback {
     match error.downcast_ref() {
         Some(Error::Api(problem)) => of_problem(problem, names),
         other => Setback {
             reason: format!("{error:#}"),
-            // As the transport reports its failures.
+            // The transport reports its failures as `Other`.
             is_outage: matches!(other, Some(Error::Other(_))),
             ..Setback::default()
         },
@@ -198,7 +198,7 @@ fn of_problem(problem: &Problem, names: &[Domain]) -> Setback {
     let mut refused = BTreeMap::new();
     for name in names {
         let identifier = Some(Identifier::Dns(name.to_string()));
-        // Some CAs name what they refuse only in their text.
+        // Some CAs name the rejected identifier only in the error text.
         let mut words = reason.split(|letter: char| !letter.is_alphanumeric() && !".-_".contains(letter));
         let is_named = words.any(|word| word.trim_end_matches('.') == name.as_str());
         if let Some(part) = problem.subproblems.iter().find(|part| part.identifier == identifier) {
@@ -207,7 +207,7 @@ fn of_problem(problem: &Problem, names: &[Domain]) -> Setback {
             refused.insert(name.clone(), reason.clone());
         }
     }
-    // A CA says `unauthorized` of a deactivated account, and of a failed challenge.
+    // A CA returns `unauthorized` both for a deactivated account and for a failed challenge.
     let is_deactivated = kind == Some("unauthorized") && reason.contains("deactivated");
     let is_account_gone = kind == Some("accountDoesNotExist") || is_deactivated;
     Setback {

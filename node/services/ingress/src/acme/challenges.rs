@@ -1,6 +1,6 @@
-//! Answers the challenges of the order that is under way.
+//! Answers the challenges of the current order.
 //!
-//! Invariant: a stranger's request reads memory only.
+//! Invariant: an unauthenticated request only reads memory.
 
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
-//! The worker by which every node gets certificates and challenges from the directory.
+//! The worker that loads certificates and challenges from the directory on every node.
 //!
-//! Invariant: a node says that it holds challenges only after it answers them.
+//! Invariant: a node confirms that it holds challenges only after it serves them.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -20,23 +20,23 @@ use super::kept::Kept;
 use super::limits::ORDERS_EVERY;
 use super::{Acme, Known};
 
-/// See the module.
+/// Keeps this node's certificates and challenges in sync with the directory.
 pub struct CertificateFollower {
     local: Arc<NodeContext>,
     acme: Acme,
     certificate: Arc<ServiceCertificate>,
     directory: Directory,
     state_dir: PathBuf,
-    /// What this node shows.
+    /// The certificates that this node serves.
     kept: Mutex<Arc<Kept>>,
 }
 
-/// How the file is, beside what this node shows.
+/// Whether the file matches the certificates that this node serves.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Saved {
     Yes,
     No,
-    /// The last attempt has failed, and the log says so.
+    /// The last attempt failed, and that is logged.
     Failed,
 }
 
@@ -49,7 +49,7 @@ impl Worker for CertificateFollower {
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
             if let Err(error) = self.round(&mut saved).await {
-                tracing::debug!(%error, "certificates wait for the directory");
+                tracing::debug!(%error, "failed to update certificates from the directory, will retry");
             }
             let _ = timeout(ORDERS_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
         }
@@ -57,7 +57,7 @@ impl Worker for CertificateFollower {
 }
 
 impl CertificateFollower {
-    /// Has the node show the certificates that it had before its start. Blocks.
+    /// Installs the certificates that the node stored before its restart. Blocks.
     pub fn new(
         local: Arc<NodeContext>,
         acme: Acme,
@@ -115,7 +115,7 @@ impl CertificateFollower {
         })
     }
 
-    /// Has the node show what is new. Returns whether anything is.
+    /// Installs new certificates. Returns whether anything changed.
     async fn install(&self, known: Arc<Known>) -> anyhow::Result<bool> {
         let (old, certificate) = (self.kept.lock().await.clone(), self.certificate.clone());
         let install = move || {
@@ -137,7 +137,7 @@ impl CertificateFollower {
         let written = async { spawn_blocking(move || kept.write(&dir)).await? };
         let Err(error) = written.await else { return Saved::Yes };
         if before != Saved::Failed {
-            tracing::warn!("the node shows its new certificates, but cannot store them yet: {error:#}");
+            tracing::warn!("failed to store the new certificates, which are already in use: {error:#}");
         }
         Saved::Failed
     }

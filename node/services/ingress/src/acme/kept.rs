@@ -1,10 +1,10 @@
-//! The ordered certificates that this node has, and their file in the state directory. With that file a node shows them from its
-//! first connection on, whether or not it can read the directory.
+//! This node's ACME certificates, and their cache file in the state directory. The file lets a node serve them from its first
+//! connection, even if it cannot read the directory.
 //!
 //! Invariants
-//! - A name never goes back to an earlier certificate, and loses its certificate only after that has ended. So a replica that is
-//!   behind, or a directory that has forgotten something, takes nothing away.
-//! - Only the owner can read the file. The keys in it are in clear, as is the node's own key, which unwraps them.
+//! - A name never reverts to an earlier certificate, and loses its certificate only after expiry. A lagging replica or a
+//!   directory that has lost data therefore removes nothing.
+//! - Only the owner can read the file. Its keys are unencrypted, as is the node's own key, which unwraps them.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 const FILE: &str = "certificates.json";
 
-/// See the module. By name.
+/// The cached certificates, by name.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Kept(BTreeMap<String, Entry>);
 
@@ -35,13 +35,13 @@ struct Entry {
 }
 
 impl Kept {
-    /// A file that cannot be read counts as empty: the directory has the same. Blocks.
+    /// An unreadable file counts as empty, because the directory has the same data. Blocks.
     pub(super) fn read(dir: &Path) -> Self {
         let path = dir.join(FILE);
         match fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?)) {
             Ok(kept) => return kept,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => tracing::warn!(path = %path.display(), %error, "the node waits for its certificates"),
+            Err(error) => tracing::warn!(path = %path.display(), %error, "failed to read the certificate cache, waiting for the directory"),
         }
         Self::default()
     }
@@ -51,7 +51,7 @@ impl Kept {
         write_private(dir, FILE, &serde_json::to_string_pretty(self)?)
     }
 
-    /// These certificates, with what is new in the directory.
+    /// Merges newer certificates from the directory into these.
     pub(super) fn merged(&self, records: &BTreeMap<Domain, NameRecord>, wrappers: &Wrappers, now_ms: u64) -> Self {
         let mut entries = self.0.clone();
         entries.retain(|_, entry| now_ms < entry.end_ms);
@@ -74,7 +74,7 @@ impl Kept {
         Self(entries)
     }
 
-    /// What TLS can use, by name.
+    /// The usable TLS identities, by name.
     pub(super) fn identities(&self) -> BTreeMap<String, Identity> {
         let identity = |(name, entry): (&String, &Entry)| {
             let identity = Identity::of_pem(&entry.chain, STANDARD.decode(&entry.key).ok()?);

@@ -1,12 +1,12 @@
 //! Certificates that the cluster orders and renews by ACME (RFC 8555). `docs/developer/acme.md` has the states.
 //!
-//! On the node that leads the system group, `plan` decides and `orderer` acts: `names` says what to cover, `ca` talks to the CA
-//! over `transport`, `renewal` asks it when to renew. On every node `follower` reads the directory, `kept` stores the certificates,
-//! `challenges` answers the CA, and `report` tells administrators.
+//! On the leader of the system group, `plan` decides and `orderer` acts: `names` lists the names to cover, `ca` talks to the CA
+//! over `transport`, and `renewal` asks it when to renew. On every node, `follower` reads the directory, `kept` stores the
+//! certificates, `challenges` answers the CA, and `report` informs administrators.
 //!
 //! Invariants
-//! - Without `[acme]` in the cluster file nothing here runs. No CA is a default.
-//! - The directory has an order before the CA hears of it.
+//! - Nothing here runs without `[acme]` in the cluster file. There is no default CA.
+//! - An order is recorded in the directory before it is sent to the CA.
 //! - A private key leaves a node only wrapped.
 //!
 //! Must not know: which certificate a client gets, which `certificate` decides.
@@ -36,16 +36,16 @@ pub use self::names::is_wanted;
 pub use self::orderer::Orderer;
 pub use self::report::{rows, troubles};
 
-/// What this node has last read in the directory. Cheap to clone.
+/// This node's latest view of the ACME state in the directory. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct Acme {
-    /// `None` until it has read that.
+    /// `None` until the first read.
     known: watch::Sender<Option<Arc<Known>>>,
     /// The TXT records of its challenges, as name and text.
     texts: watch::Sender<Vec<(Domain, String)>>,
 }
 
-/// See [`Acme`].
+/// A snapshot of the ACME state in the directory.
 struct Known {
     orders: Orders,
     names: Arc<CertifiedNames>,

@@ -59,7 +59,8 @@ pub async fn is_wanted(name: &Domain, config: &ClusterConfig, directory: &Direct
     Ok(bundles.iter().any(|bundle| bundle.names.contains(name)))
 }
 
-/// Whether the name has an address of the service or of a node. The CA is asked for no other: its refusals count against limits.
+/// Whether the name resolves to the service or a node. No other name is ordered, because refusals count against the CA's rate
+/// limits.
 pub(super) async fn leads_here(name: &Domain, config: &ClusterConfig) -> bool {
     let its = addresses(name.as_str()).await;
     if its.is_empty() {
@@ -71,7 +72,7 @@ pub(super) async fn leads_here(name: &Domain, config: &ClusterConfig) -> bool {
     ours.iter().any(|ours| !ours.is_disjoint(&its))
 }
 
-/// None if the resolver of this machine does not find them in time.
+/// Returns an empty set if the system resolver fails or times out.
 async fn addresses(host: &str) -> BTreeSet<IpAddr> {
     let found = timeout(NAME_RESOLVED_WITHIN, lookup_host((host, 0))).await;
     found.into_iter().flatten().flatten().map(|at| at.ip()).collect()

@@ -1,9 +1,9 @@
 //! The worker that orders certificates while this node leads the system group.
 //!
 //! Invariants
-//! - Each round works its step out anew from the directory. So the next leader goes on where this one ended.
-//! - The CA hears nothing from a node that cannot reach a majority.
-//! - Every order ends, with a certificate or with a wait.
+//! - Each round derives its step from the directory, so after a failover the next leader continues the order.
+//! - A node that cannot reach a quorum sends nothing to the CA.
+//! - Every order ends with either a certificate or a backoff.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -38,32 +38,32 @@ use super::renewal::{RenewalAdvice, identifier};
 use super::transport::Transport;
 use super::{Acme, Known, names};
 
-/// See the module.
+/// Orders and renews the cluster's certificates.
 pub struct Orderer {
     pub local: Arc<NodeContext>,
-    /// What the directory says about certificates.
+    /// The ACME state in the directory.
     pub acme: Acme,
     pub directory: Directory,
     pub config: AcmeConfig,
 }
 
-/// What only saves work. A new leader begins without it.
+/// Cached state that only saves work. A new leader starts without it.
 #[derive(Default)]
 struct Memory {
-    /// Whether optional names lead to the cluster, and since when that is known.
+    /// Whether each optional name resolves to the cluster, and when that was resolved.
     leads: BTreeMap<Domain, bool>,
     resolved_at: Option<Instant>,
     talk: Talk,
     advice: RenewalAdvice,
 }
 
-/// This node's talk with the CA about one step of an order.
+/// This node's session with the CA for one step of an order.
 #[derive(Default)]
 struct Talk {
     after: u64,
     transport: Option<Transport>,
     account: Option<Account>,
-    /// Whether the CA knows that it can check the challenges.
+    /// Whether the challenges were reported to the CA as ready.
     is_invited: bool,
     errors: u32,
 }
@@ -78,7 +78,7 @@ impl Worker for Orderer {
             let known = known.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
             let pause = match known.as_deref().and_then(|known| Round::new(self, known)) {
                 Some(round) => round.run(&mut memory).await.unwrap_or_else(|error| {
-                    tracing::debug!(%error, "the order of certificates waits for the next round");
+                    tracing::debug!(%error, "failed to advance the certificate order, will retry");
                     ORDERS_EVERY
                 }),
                 None => ORDERS_EVERY,
@@ -88,7 +88,7 @@ impl Worker for Orderer {
     }
 }
 
-/// One look at the directory, and at most one step.
+/// One round: reads the directory's state and takes at most one step.
 struct Round<'a> {
     local: &'a NodeContext,
     directory: &'a Directory,
@@ -109,7 +109,7 @@ impl<'a> Round<'a> {
         })
     }
 
-    /// Returns how long to wait for news before the next round.
+    /// Returns how long to wait for updates before the next round.
     async fn run(&self, memory: &mut Memory) -> anyhow::Result<Duration> {
         let after = self.known.orders.steps;
         if memory.talk.after != after {
@@ -206,13 +206,13 @@ impl<'a> Round<'a> {
             sleep(ORDER_ERROR_PAUSE).await;
             return Ok(Duration::ZERO);
         }
-        // An order that the CA has taken counts against its limits, so the next one must not come early.
+        // An order that the CA has accepted counts against its rate limits, so the next one must not come early.
         setback.is_outage &= order.url.is_none();
         let failed = self.planner(advice).failed(&order.names, &setback);
         self.record(order, failed, advice).await
     }
 
-    /// The account, if it is fit for use.
+    /// Returns the stored account, if it is usable.
     fn account(&self) -> Option<&AcmeAccount> {
         self.known.orders.account.as_ref().filter(|account| {
             (&account.authority, &account.contact) == (&self.config.directory, &self.config.contact)
@@ -220,7 +220,7 @@ impl<'a> Round<'a> {
         })
     }
 
-    /// The step that the CA's answer allows. `None` while the CA is at work.
+    /// Returns the next step according to the CA's response, or `None` while the CA is processing.
     async fn ask_ca(
         &self,
         order: &Order,
@@ -292,7 +292,7 @@ impl<'a> Round<'a> {
         let binding = self.config.binding.clone();
         let read = move || binding.map(|it| it.key().map(|key| ExternalAccountKey::new(it.key_id, &key)));
         let binding = spawn_blocking(read).await?.transpose()?;
-        // The CA remembers the names that the former account has proved. A removed node could get certificates with it.
+        // The CA caches the authorizations of the former account. A removed node could use it to get certificates.
         if let Some(former) = self
             .known
             .orders
@@ -302,7 +302,7 @@ impl<'a> Round<'a> {
         {
             let closed = async { anyhow::Ok(self.sign_in(transport, former).await?.deactivate().await?) };
             if let Err(error) = closed.await {
-                tracing::warn!(%error, account = former.url, "the former account at the CA may still be open");
+                tracing::warn!(%error, account = former.url, "failed to deactivate the former account at the CA");
             }
         }
         let (url, key) = ca::register(transport, &authority, contact.as_deref(), binding.as_ref()).await?;
@@ -314,7 +314,7 @@ impl<'a> Round<'a> {
         }))
     }
 
-    /// Checks what the CA has sent, before it replaces a certificate that works.
+    /// Validates the issued certificate before it replaces a working one.
     fn accept(&self, order: &Order, chain: String, key: Vec<u8>) -> Result<OrderStep, Setback> {
         let unusable = |what: String| Setback::ending(format!("the CA has sent a certificate that {what}"));
         let identity = Identity::of_pem(&chain, key).map_err(|error| unusable(format!("is unusable: {error:#}")))?;
@@ -334,7 +334,7 @@ impl<'a> Round<'a> {
         }))
     }
 
-    /// Takes a step of an order. If the directory will never take it, the order fails.
+    /// Records a step of an order. If the directory rejects it permanently, the order fails.
     async fn record(&self, order: &Order, step: OrderStep, advice: &RenewalAdvice) -> anyhow::Result<Duration> {
         let step = match self.take(step.clone()).await {
             Err(ChangeError::Rejected(rejection)) if rejection != Rejection::OrderChanged => {

@@ -1,8 +1,8 @@
 //! Decides which names to order next, and how long they wait after a failure.
 //!
 //! Invariants
-//! - A name that waits is in no order, unless an administrator asks for it.
-//! - A name that fails costs no other name its certificate.
+//! - A name in backoff is not ordered, unless an administrator requests it.
+//! - A failing name does not prevent certificates for other names.
 //!
 //! Must not know: the network, the clock.
 
@@ -23,7 +23,7 @@ use super::renewal::RenewalAdvice;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Bundle {
     pub(super) names: Vec<Domain>,
-    /// Whether a name is wanted only if it leads to the cluster.
+    /// Whether a name is wanted only if it resolves to the cluster.
     pub(super) is_optional: bool,
 }
 
@@ -32,7 +32,7 @@ pub(super) struct Bundle {
 pub(super) enum Next {
     /// Nothing.
     Rest,
-    /// Find out whether this name leads to the cluster.
+    /// Check whether this name resolves to the cluster.
     Resolve(Domain),
     /// Order a certificate for these names.
     Order(Vec<Domain>),
@@ -40,20 +40,20 @@ pub(super) enum Next {
     Forget(Domain),
 }
 
-/// Why an order has brought no certificate.
+/// Why an order failed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Setback {
-    /// What went wrong, in words.
+    /// The error message.
     pub(super) reason: String,
     /// The names that the CA has refused, each with its reason.
     pub(super) refused: BTreeMap<Domain, String>,
-    /// How long the CA wants to be left alone.
+    /// The CA's `Retry-After`.
     pub(super) retry_after: Option<Duration>,
     /// Whether the CA no longer knows the account.
     pub(super) is_account_gone: bool,
-    /// Whether it is no use to ask about this order again.
+    /// Whether retrying this order is pointless.
     pub(super) is_final: bool,
-    /// Whether the CA was out of reach or out of order. Such a try counts against none of its limits.
+    /// Whether the CA was unreachable or had an internal error. Such an attempt does not count against its rate limits.
     pub(super) is_outage: bool,
 }
 
@@ -67,7 +67,7 @@ impl Setback {
     }
 }
 
-/// What decisions go by.
+/// The inputs of the decisions.
 pub(super) struct Planner<'a> {
     pub(super) records: &'a BTreeMap<Domain, NameRecord>,
     /// The URL of the CA's directory.
@@ -78,7 +78,7 @@ pub(super) struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    /// Earlier bundles come first. `leads` says of optional names whether they lead to the cluster, as far as that is known.
+    /// Earlier bundles come first. `leads` records which optional names are known to resolve to the cluster, or not to.
     pub(super) fn next(&self, bundles: &[Bundle], leads: &BTreeMap<Domain, bool>) -> Next {
         let wanted: BTreeSet<&Domain> = bundles.iter().flat_map(|bundle| &bundle.names).collect();
         let mut unwanted = self.records.keys().filter(|name| !wanted.contains(name));
@@ -132,7 +132,7 @@ impl Planner<'_> {
         };
         OrderStep::Failed {
             failures: names.iter().filter_map(failure).collect(),
-            // The orders of other bundles would fail alike.
+            // The orders of other bundles would fail in the same way.
             paused_until_ms: if is_general {
                 later(self.now_ms, ORDER_RETRY_MIN)
             } else {
@@ -162,8 +162,8 @@ impl Planner<'_> {
         !self.is_asked(name) && self.failure(name).is_some_and(|failure| self.now_ms < failure.retry_ms)
     }
 
-    /// Whether a name that is not wanted has a row that is of no more use. A good certificate stays: the next leader may have
-    /// another cluster file.
+    /// Whether the row of an unwanted name can be deleted. A valid certificate stays, because the next leader may have a
+    /// different cluster file.
     fn is_spent(&self, name: &Domain) -> bool {
         let has_ended = self.certificate(name).is_none_or(|old| old.end_ms <= self.now_ms);
         self.records.contains_key(name) && (has_ended || self.is_asked(name) || self.failures(name) > 0)
@@ -191,12 +191,12 @@ pub(super) fn waits_for_nodes(order: &Order, age: Duration, mut nodes: impl Iter
     !order.challenges.is_empty() && age < CHALLENGES_HELD_WITHIN && nodes.any(|node| !order.holders.contains(&node))
 }
 
-/// When to renew a certificate that has just come. Its own first day does not count: CAs date it back.
+/// When to renew a newly issued certificate. Its start date is ignored, because CAs backdate it.
 pub(super) fn renewal_ms(now_ms: u64, end_ms: u64) -> u64 {
     now_ms + end_ms.saturating_sub(now_ms) / 100 * RENEWED_AT_PERCENT
 }
 
-/// How long a name waits after so many failures in a row.
+/// The backoff for a name after this many consecutive failures.
 fn back_off(failures: u32) -> Duration {
     let factor = ORDER_RETRY_FACTOR.saturating_pow(failures.saturating_sub(1));
     ORDER_RETRY_MIN.saturating_mul(factor).min(ORDER_RETRY_MAX)
@@ -206,7 +206,7 @@ fn later(now_ms: u64, by: Duration) -> u64 {
     now_ms + by.as_secs() * 1_000
 }
 
-/// A CA's words, made fit for a row, the journal and a terminal.
+/// Sanitizes and truncates a CA's message for a row, the journal and a terminal.
 fn one_line(text: &str) -> String {
     let mut line = text.replace(char::is_control, " ");
     line.truncate(line.floor_char_boundary(ORDER_REASON_BYTES_MAX));

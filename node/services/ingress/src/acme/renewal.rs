@@ -1,8 +1,8 @@
 //! Asks the CA when to renew (RFC 9773), so that the cluster replaces a certificate that the CA revokes.
 //!
 //! Invariants
-//! - Advice only makes a renewal earlier. Without an answer the usual time holds.
-//! - Only the leader's memory has it. The next leader asks again.
+//! - Advice can only make a renewal earlier. Without an answer, the default time applies.
+//! - Advice is only in the leader's memory. The next leader asks again.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -24,11 +24,11 @@ use x509_parser::parse_x509_certificate;
 use super::limits::{RENEWAL_INFO_INTERVAL, RENEWAL_INFO_INTERVAL_MAX, RENEWAL_INFO_INTERVAL_MIN};
 use super::transport::wait_of;
 
-/// What the CA has said of each certificate.
+/// The CA's renewal information for each certificate.
 #[derive(Default)]
 pub(super) struct RenewalAdvice(BTreeMap<Key, Advice>);
 
-/// Tells certificates apart without parsing them: their times of renewal and expiry.
+/// Identifies a certificate without parsing it, by its renewal and expiry times.
 type Key = (u64, u64);
 
 /// Times are in milliseconds since 1970.
@@ -92,7 +92,7 @@ impl RenewalAdvice {
         })
     }
 
-    /// Chooses a random time in a new window (section 4.2). Without a window the last one holds.
+    /// Chooses a random time in a new window (section 4.2). Without a window, the previous one applies.
     pub(super) fn note(&mut self, certificate: &Certificate, window: Option<Range<u64>>, ask_again_ms: u64) {
         let advice = self.0.entry(key(certificate)).or_default();
         advice.ask_again_ms = ask_again_ms;
@@ -126,7 +126,7 @@ async fn ask<F: Future<Output = anyhow::Result<(HeaderMap, Bytes)>>>(
     Ok((Some(start..end), wait.and_then(|wait| wait_of(wait, SystemTime::now()))))
 }
 
-/// How the CA knows the first certificate of a chain in PEM (section 4.1).
+/// The CA's identifier for the first certificate of a PEM chain (section 4.1).
 pub(super) fn identifier(chain: &str) -> Option<CertificateIdentifier<'static>> {
     let leaf = CertificateDer::from_pem_slice(chain.as_bytes()).ok()?;
     let (_, leaf) = parse_x509_certificate(&leaf).ok()?;

@@ -1,4 +1,4 @@
-//! What administrators are told of the ordered certificates.
+//! Reports the state of ACME certificates to administrators.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -38,7 +38,7 @@ pub fn rows(local: &NodeContext, orders: &Orders, records: &BTreeMap<Domain, Nam
         .collect()
 }
 
-/// The first few rows that somebody has to look at, as far as this node knows.
+/// The first few rows that need attention, as far as this node knows.
 pub fn troubles(local: &NodeContext, acme: &Acme) -> Vec<CertificateRow> {
     let is_too_low = local.allowed.heard().is_some_and(|mark| mark.level < Level::ONE_NAME);
     let mut rows = match acme.known() {

@@ -1,4 +1,5 @@
-//! HTTPS to the CA, with bounds in time and bytes. It notes the `Retry-After` of a refusal, which the ACME library drops.
+//! The HTTPS transport to the CA, with time and size limits. It records the `Retry-After` of an error, which the ACME library
+//! drops.
 
 use std::path::Path;
 use std::pin::Pin;
@@ -17,7 +18,7 @@ use tokio::time::timeout;
 
 use super::limits::{CA_ANSWER_BYTES_MAX, CA_ANSWERS_WITHIN};
 
-/// See the module. Cheap to clone.
+/// An HTTPS client for the CA. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct Transport {
     client: HttpsClient<BodyWrapper<Bytes>>,
@@ -33,7 +34,7 @@ impl Transport {
         })
     }
 
-    /// How long the CA wants to be left alone, if its last response was a refusal that said so.
+    /// The `Retry-After` of the last response, if that was an error.
     pub(super) fn retry_after(&self) -> Option<Duration> {
         *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -45,7 +46,7 @@ impl Transport {
         *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner) = asked;
         let body = Limited::new(body, CA_ANSWER_BYTES_MAX).collect().await;
         let body = body.map_err(|error| anyhow!(error))?.to_bytes();
-        // A proxy or a web server that is no CA: its page would be reported as bad JSON.
+        // The error page of a proxy or another web server would otherwise be reported as bad JSON.
         anyhow::ensure!(
             head.status.is_success() || body.trim_ascii_start().starts_with(b"{"),
             "it answers {}",
@@ -70,7 +71,7 @@ impl HttpClient for Transport {
     }
 }
 
-/// Reads seconds, or a date (RFC 9110 section 10.2.3).
+/// Parses a `Retry-After` value: seconds or a date (RFC 9110 section 10.2.3).
 pub(super) fn wait_of(value: &str, now: SystemTime) -> Option<Duration> {
     if let Ok(seconds) = value.trim().parse() {
         return Some(Duration::from_secs(seconds));

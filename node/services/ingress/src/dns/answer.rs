@@ -1,6 +1,6 @@
-//! From the bytes of a query to its reply (RFC 1034 section 4.3.2, RFC 2308, RFC 6891). Pure.
+//! Builds the reply to a DNS query (RFC 1034 section 4.3.2, RFC 2308, RFC 6891). Pure.
 //!
-//! Invariant: a reply gets no reply, so two servers cannot be set on each other.
+//! Invariant: responses are never answered, so two servers cannot be made to loop.
 
 use cluster_config::limits::ZONE_TTL_S;
 use hickory_proto::op::{Edns, Header, Message, MessageType, Metadata, OpCode, Query, ResponseCode};
@@ -11,8 +11,8 @@ use mail_model::Domain;
 use super::limits::DNS_DATAGRAM_BYTES_MAX;
 use super::zone::{self, Zone, name};
 
-/// The reply, if the bytes get one, and the most bytes that their sender takes over UDP. `zone` is `None` while the node
-/// has no recent contact to a majority.
+/// Returns the reply, if any, and the maximum UDP size that the sender accepts. `zone` is `None` while the node has had no recent
+/// contact with a quorum.
 pub(super) fn reply(
     origin: &Domain,
     zone: Option<&Zone>,
@@ -25,7 +25,7 @@ pub(super) fn reply(
     }
     let mut reply = Message::response(header.id, header.op_code);
     reply.metadata = Metadata::response_from_request(&header);
-    // What cannot be read has no question.
+    // Treat an unparsable query as one without a question.
     let request = Message::from_vec(bytes).unwrap_or_else(|_| reply.clone());
     if let Some(asked) = &request.edns {
         let edns = reply.edns.insert(Edns::new()).set_max_payload(DNS_DATAGRAM_BYTES_MAX);
@@ -47,7 +47,7 @@ pub(super) fn reply(
     Some((reply, request.max_payload().min(DNS_DATAGRAM_BYTES_MAX).into()))
 }
 
-/// The bytes of a reply. If they are more than `bytes_max`, those of a reply that only says "use TCP"; `None` if even that is.
+/// Encodes a reply. If it exceeds `bytes_max`, encodes a truncated reply ("use TCP"). Returns `None` if even that is too large.
 pub(super) fn encode(reply: &Message, bytes_max: usize) -> Option<Vec<u8>> {
     let fitting = |reply: &Message| reply.to_vec().ok().filter(|bytes| bytes.len() <= bytes_max);
     fitting(reply).or_else(|| fitting(&reply.truncate()))
@@ -64,7 +64,7 @@ pub(super) fn code_name(reply: &Message) -> &'static str {
     }
 }
 
-/// No other server may copy the zone: its copy would name dead nodes.
+/// Zone transfers are refused, because a secondary's copy would list dead nodes.
 fn is_ours(origin: &Name, query: &Query) -> bool {
     let is_transfer = matches!(query.query_type, RecordType::AXFR | RecordType::IXFR);
     query.query_class == DNSClass::IN && origin.zone_of(&query.name) && !is_transfer
@@ -86,7 +86,7 @@ fn look_up(zone: &Zone, texts: &[(Domain, String)], query: &Query, reply: &mut M
         wanted => Some(wanted),
     };
     found.retain(|data| Some(data.record_type()) == wanted);
-    // Many programs take the first address.
+    // Rotate the records, because many clients use the first address.
     let first = usize::from(reply.metadata.id).checked_rem(found.len());
     found.rotate_left(first.unwrap_or(0));
     reply.metadata.authoritative = true;
@@ -96,7 +96,7 @@ fn look_up(zone: &Zone, texts: &[(Domain, String)], query: &Query, reply: &mut M
         reply.add_authorities(soa.map(|data| record(&zone.origin, data)));
     }
     for data in &found {
-        // The owner is spelled as in the query: some resolvers mix its letter case, and compare.
+        // Echo the query's spelling: some resolvers randomize the letter case and compare it.
         reply.add_answer(record(&query.name, data));
         if let RData::NS(server) = data {
             let glue = zone.records(server).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Every bound of the zone and the floating addresses, with the relations between them proved.
+//! Limits of the zone and the floating addresses, with compile-time checks of their relations.
 
 use std::time::Duration;
 
@@ -11,36 +11,36 @@ pub const FAILOVER_WITHIN: Duration = Duration::from_secs(40);
 
 /// Largest query, in bytes.
 pub const DNS_QUERY_BYTES_MAX: usize = 1_232;
-/// Largest answer over UDP, in bytes: it passes any IPv6 link in one piece.
+/// Largest answer over UDP, in bytes. It crosses any IPv6 link without fragmentation.
 pub const DNS_DATAGRAM_BYTES_MAX: u16 = 1_232;
-/// Bytes that one address gets over UDP in a second; a site gets 4 times as many, a provider 16 times. Beyond that, answers
-/// only say "use TCP", so a forged sender gains nothing.
+/// UDP rate limit per address, in bytes per second. A site gets 4 times as much, a provider 16 times. Above the limit, answers
+/// are truncated ("use TCP"), so spoofing the source gains nothing.
 pub const DNS_BYTES_PER_SECOND: u64 = 16 << 10;
 /// Connections to the listener `dns` that are open at once.
 pub const DNS_CONNECTIONS_MAX: usize = 256;
-/// Those of one client.
+/// Such connections per client.
 pub const DNS_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
-/// How long one of them may last.
+/// Maximum lifetime of such a connection.
 pub const DNS_CONNECTION_WITHIN: Duration = Duration::from_secs(10);
 
-/// How long the holder of the floating addresses may be silent before it loses its turn.
+/// How long the holder of the floating addresses may be silent before it loses them.
 pub const HOLDER_SILENT_AFTER: Duration = Duration::from_secs(2);
 /// How long the next holder then waits. The kernel drops an address up to two seconds late.
 pub const OVERLAP_ENDS_AFTER: Duration = Duration::from_secs(10);
-/// How long a drained or unhealthy node leaves a free turn to the others.
+/// How long a drained or unhealthy node waits for others to claim unheld floating addresses.
 pub const RELUCTANT_FOR: Duration = Duration::from_secs(3);
-/// How long a node takes no turn after the kernel has refused it an address.
+/// How long a node does not claim the floating addresses after the kernel refused one.
 pub const UNFIT_FOR: Duration = Duration::from_secs(30);
-/// How many times in a row a new holder tells its neighbours, and prompts the clients of the last one: a frame may get lost.
+/// How many times a new holder announces the addresses and prompts the previous holder's clients, since frames may be lost.
 pub const FIRST_ANNOUNCEMENTS: u64 = 5;
-/// After so many renewals it tells them again.
+/// It repeats the announcement after this many renewals.
 pub const RENEWALS_PER_ANNOUNCEMENT: u64 = 30;
 /// How often the holder lists its connections for one of the other nodes, which ask in turn.
 pub const LISTED_EVERY: Duration = Duration::from_secs(1);
-/// How long a node that stops takes to pass its turn on.
+/// Timeout for a stopping node to hand over the floating addresses.
 pub const TURN_END_WITHIN: Duration = Duration::from_secs(1);
 
-// An election in the system group costs neither answers nor addresses.
+// An election in the system group interrupts neither DNS answers nor floating addresses.
 const _: () = assert!(
     (CONTACT_EVERY.as_secs() + CONTACT_WITHIN.as_secs()) * 1_000 + 2 * ELECTION_TIMEOUT_MS_MAX
         < CONTACT_LASTS.as_secs() * 1_000
@@ -52,7 +52,7 @@ const _: () = assert!(
     CONTACT_LASTS.as_secs() + HOLDER_SILENT_AFTER.as_secs() + RELUCTANT_FOR.as_secs() + OVERLAP_ENDS_AFTER.as_secs()
         < FAILOVER_WITHIN.as_secs()
 );
-// The addresses outlast the good-bye of the sessions.
+// The addresses remain until the sessions have closed.
 const _: () =
     assert!(node_base::limits::SESSIONS_END_WITHIN.as_secs() + CONTACT_EVERY.as_secs() < CONTACT_LASTS.as_secs());
 

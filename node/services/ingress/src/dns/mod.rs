@@ -1,10 +1,10 @@
-//! The name server for the zone that a site delegates to its nodes (DESIGN D27). `zone` and `answer` decide, without sockets
-//! and clock; `udp` and `tcp` carry the bytes.
+//! The name server for the zone that a site delegates to its nodes (DESIGN D27). `zone` and `answer` hold the logic, without
+//! sockets or a clock; `udp` and `tcp` do the I/O.
 //!
 //! Invariants
-//! - The zone is made only right after a majority of the system group has answered. So a node that is cut off never tells
-//!   clients that all others are dead: it repeats what it knew, and then answers SERVFAIL.
-//! - No query waits for the directory, and none makes the node ask another server.
+//! - The zone is built only right after a quorum of the system group has answered. A partitioned node therefore never reports all
+//!   others as dead: it serves its last zone, and then SERVFAIL.
+//! - No query waits for the directory, and none makes the node query another server.
 //!
 //! Must not know: what the TXT records of ACME are for, how a DKIM key signs.
 
@@ -37,7 +37,7 @@ use self::zone::{Facts, Zone};
 /// TXT records for the zone, as name and text. Each query sees the latest value. Names outside the zone are not served.
 pub type Texts = watch::Receiver<Vec<(Domain, String)>>;
 
-/// See the module. Cheap to clone.
+/// The authoritative name server of the cluster's zone. Cheap to clone.
 #[derive(Clone)]
 pub struct NameServer {
     origin: Domain,
@@ -45,7 +45,7 @@ pub struct NameServer {
     directory: Directory,
     texts: Texts,
     allowance: Allowance,
-    /// The zone, and until when it counts.
+    /// The zone and its expiry.
     zone: watch::Sender<Option<(Arc<Zone>, Instant)>>,
 }
 
@@ -62,7 +62,7 @@ impl NameServer {
         })
     }
 
-    /// The reply to the bytes of a query, and the most bytes that its sender takes over UDP.
+    /// Returns the reply to a query, and the maximum UDP size that its sender accepts.
     fn reply(&self, query: &[u8]) -> Option<(Message, usize)> {
         let zone = self.zone.borrow().clone();
         let zone = zone.filter(|(_, until)| Instant::now() < *until).map(|(zone, _)| zone);

@@ -1,4 +1,4 @@
-//! Where clients reach the nodes: each node enters that into the directory, and all read it there.
+//! The public addresses of the nodes. Each node publishes its own in the directory, and all nodes read them there.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -35,8 +35,8 @@ pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
     nodes
 }
 
-/// Keeps this node's public addresses and ports in the directory. Its host may get another address, and a recovered directory may
-/// have forgotten them.
+/// Keeps this node's public addresses and ports up to date in the directory. Its host may get another address, and a recovered
+/// directory may have lost them.
 pub struct Publisher(pub Arc<NodeContext>, pub Directory);
 
 impl Worker for Publisher {
@@ -47,7 +47,7 @@ impl Worker for Publisher {
         loop {
             let published = self.publish().await;
             if let Err(error) = &published {
-                tracing::debug!(%error, "the directory may lack this node's public addresses");
+                tracing::debug!(%error, "failed to publish this node's public addresses, will retry");
             }
             sleep(published.map_or(INVENTORY_EVERY, |()| PEERS_EVERY)).await;
         }
@@ -60,7 +60,7 @@ impl Publisher {
         let own = local.config.node(&local.name).context("the cluster file lacks it")?;
         let mut addresses = own.public_addresses.clone();
         if addresses.is_empty() {
-            // While the host cannot be looked up, the directory keeps what it has.
+            // If the lookup fails, the directory keeps the old addresses.
             let found = lookup_host((own.host.as_str(), 0)).await?;
             addresses = usable(own, found.map(|at| at.ip()).collect());
         }
@@ -87,8 +87,8 @@ impl Publisher {
     }
 }
 
-/// Those addresses of a node's host that clients can use: the node has to take mail clients in their family. Debian gives the
-/// machine's own name the address 127.0.1.1, so loopback counts only where the cluster file writes it out.
+/// Filters a node's addresses to those that clients can use: the node must have a mail listener in that address family. Debian
+/// maps the machine's own name to 127.0.1.1, so a loopback address counts only if the cluster file gives it literally.
 pub(super) fn usable(node: &NodeConfig, mut found: Vec<IpAddr>) -> Vec<IpAddr> {
     let listeners = node
         .listeners

@@ -1,4 +1,4 @@
-//! Queries over TCP: each message has its length in front (RFC 1035 section 4.2.2, RFC 7766).
+//! DNS over TCP: each message has a length prefix (RFC 1035 section 4.2.2, RFC 7766).
 
 use std::io;
 
@@ -11,7 +11,7 @@ use super::limits::{DNS_CONNECTION_WITHIN, DNS_QUERY_BYTES_MAX};
 use super::{NameServer, answer};
 
 impl NameServer {
-    /// Answers on one TCP port until the node stops.
+    /// Serves one TCP port until the node stops.
     pub async fn run_tcp(self, admission: Admission, mut acceptor: Acceptor) {
         while let Some((stream, peer)) = acceptor.next().await {
             let (Some(ticket), Stream::Tcp(stream)) = (admission.admit(peer), stream) else {
@@ -26,7 +26,7 @@ impl NameServer {
     }
 }
 
-/// Answers the queries of one connection. Ends in time whatever the client does, and at the first message that gets no reply.
+/// Answers the queries of one connection. Ends at the timeout, or at the first message that gets no reply.
 pub(super) async fn converse(
     mut stream: impl AsyncRead + AsyncWrite + Unpin,
     reply: impl Fn(&[u8]) -> Option<Vec<u8>>,
@@ -44,6 +44,6 @@ pub(super) async fn converse(
             stream.write_all(&[&length.to_be_bytes()[..], &reply].concat()).await?;
         }
     };
-    // The client learns all that it needs from the end of the connection.
+    // On an error or timeout, closing the connection is enough.
     let _ = timeout(DNS_CONNECTION_WITHIN, queries).await;
 }

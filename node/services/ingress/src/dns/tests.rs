@@ -1,4 +1,4 @@
-//! The answers of the zone, from bytes to bytes, without sockets.
+//! Tests of the zone's answers at the byte level, without sockets.
 
 use std::net::IpAddr;
 use std::path::Path;

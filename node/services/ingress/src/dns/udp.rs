@@ -1,8 +1,8 @@
-//! Queries over UDP, whose sender anybody can forge.
+//! DNS over UDP, where source addresses can be spoofed.
 //!
 //! Invariants
-//! - A network that has used up its allowance gets no more bytes than the query had.
-//! - A reply leaves from the address that its query came to, also on a machine with several.
+//! - A network over its rate limit gets no reply larger than its query.
+//! - A reply is sent from the address that received the query, even on a multihomed machine.
 
 use std::io::{self, IoSlice, IoSliceMut};
 use std::net::{IpAddr, SocketAddr};
@@ -33,12 +33,12 @@ pub struct Datagrams(UdpSocket);
 struct Received {
     bytes: usize,
     from: Option<SockaddrStorage>,
-    /// Says which local address it came to.
+    /// The local address that received it.
     to: Option<ControlMessageOwned>,
 }
 
 impl Datagrams {
-    /// Takes it.
+    /// Binds the socket.
     pub fn bind(address: SocketAddr) -> io::Result<Self> {
         let family = if address.is_ipv4() {
             AddressFamily::Inet
@@ -75,7 +75,7 @@ impl Datagrams {
         self.0.async_io(Interest::READABLE, receive).await
     }
 
-    /// Never waits: a reply for which the system has no room is lost, as any datagram may be.
+    /// Never blocks. If the send buffer is full, the reply is dropped, as any datagram may be.
     fn send(&self, reply: &[u8], query: &Received) {
         let send = |source: &[ControlMessage<'_>]| {
             let parts = [IoSlice::new(reply)];
@@ -87,7 +87,7 @@ impl Datagrams {
                 query.from.as_ref(),
             )
         };
-        // Without an interface, the routing table chooses the way back.
+        // With interface index 0, the routing table chooses the return path.
         let sent = match query.to {
             Some(ControlMessageOwned::Ipv4PacketInfo(info)) => {
                 send(&[ControlMessage::Ipv4PacketInfo(&in_pktinfo { ipi_ifindex: 0, ..info })])
@@ -99,7 +99,7 @@ impl Datagrams {
             _ => send(&[]),
         };
         if let Err(error) = sent {
-            tracing::debug!(%error, "a DNS reply was not sent");
+            tracing::debug!(%error, "failed to send a DNS reply");
         }
     }
 }
@@ -112,7 +112,7 @@ impl Received {
     }
 }
 
-/// The bytes that each network may still get. Clones count together.
+/// The per-network rate limit for reply bytes. Clones share it.
 #[derive(Clone)]
 pub(super) struct Allowance(Arc<Mutex<Rate>>);
 
@@ -126,7 +126,7 @@ impl Default for Allowance {
 }
 
 impl Allowance {
-    /// The datagram for a reply. A real resolver that is told to use TCP does so, and gets its answer all the same.
+    /// Encodes a reply, truncated if the client is over its rate limit. A real resolver then retries over TCP.
     pub(super) fn datagram(
         &self,
         to: IpAddr,
@@ -134,7 +134,7 @@ impl Allowance {
         reply: &Message,
         bytes_max: usize,
     ) -> Option<Vec<u8>> {
-        // `trusted_from` does not count here: such an address is forged as easily as any other.
+        // Ignore `trusted_from`: those addresses are as easy to spoof as any other.
         let client = Client::at(to, &Networks::default());
         let mut rate = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if !rate.wait(client).is_zero() {
@@ -148,7 +148,7 @@ impl Allowance {
 }
 
 impl NameServer {
-    /// Answers on one UDP port until the node stops.
+    /// Serves one UDP port until the node stops.
     pub async fn run_udp(self, port: Datagrams) {
         let (mut stopping, mut buffer) = (self.local.stopping.clone(), vec![0; DNS_QUERY_BYTES_MAX]);
         loop {
@@ -166,11 +166,11 @@ impl NameServer {
                     }
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "a DNS query cannot be received");
+                    tracing::warn!(%error, "failed to receive a DNS query");
                     sleep(ACCEPT_PAUSE).await;
                 }
             }
-            // A flood must not keep the thread from other tasks.
+            // Yield, so that a flood cannot starve other tasks.
             tokio::task::consume_budget().await;
         }
     }

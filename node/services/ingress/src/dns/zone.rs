@@ -15,10 +15,10 @@ use hickory_proto::rr::rdata::{MX, NS, SOA, SRV, TXT};
 use hickory_proto::rr::{Name, RData};
 use mail_model::Domain;
 
-/// Refresh, retry and expiry of the SOA record, in seconds. No secondary reads them; checkers of zones expect the usual values.
+/// Refresh, retry and expiry of the SOA record, in seconds. No secondary reads them, but zone checkers expect the usual values.
 const SOA_TIMERS: (i32, i32, i32) = (7_200, 1_800, 1_209_600);
 
-/// What a zone is made of.
+/// The inputs for building a zone.
 pub(super) struct Facts<'a> {
     pub(super) origin: &'a Domain,
     pub(super) service: &'a ServiceConfig,
@@ -34,10 +34,10 @@ pub(super) struct Facts<'a> {
     pub(super) day: u64,
 }
 
-/// See the module.
+/// The records of the cluster's zone.
 pub(super) struct Zone {
     pub(super) origin: Name,
-    /// A name that only has names below it is here without records: NXDOMAIN would deny those, too (RFC 8020).
+    /// Includes empty non-terminals, because NXDOMAIN would also deny the names below them (RFC 8020).
     records: HashMap<Name, Vec<RData>>,
 }
 
@@ -54,7 +54,7 @@ pub(super) fn text(text: &str) -> Option<RData> {
 }
 
 impl Zone {
-    /// `None` as long as no node has entered an address for mail clients, or none for the DNS.
+    /// Returns `None` until a node has published an address for mail clients and one for DNS.
     pub(super) fn of(facts: &Facts<'_>) -> Option<Self> {
         let Facts {
             origin, service, nodes, ..
@@ -84,7 +84,7 @@ impl Zone {
         Some(zone)
     }
 
-    /// The records of a name; `None` if the name does not exist. Letter case does not count.
+    /// The records of a name, or `None` if it does not exist. Case-insensitive.
     pub(super) fn records(&self, name: &Name) -> Option<&[RData]> {
         self.records.get(name).map(Vec::as_slice)
     }
@@ -108,7 +108,7 @@ impl Zone {
         Some(())
     }
 
-    /// Adds what a mail domain has. The site's own domains point at those of the origin.
+    /// Adds the records of a mail domain. The site's own domains point at those of the origin.
     fn add_domain(&mut self, facts: &Facts<'_>, domain: &Domain) -> Option<()> {
         let exchanger = name(&dns::mx_name(facts.origin))?;
         if self.records(&exchanger).is_some() {
@@ -149,7 +149,7 @@ impl Zone {
         let domains = facts.domains.iter().filter(|_| !facts.exits.has_smarthost);
         let spf = facts.exits.spf().and_then(|spf| text(&spf));
         let named = senders.iter().map(|sender| &sender.helo).chain(domains);
-        // Mail programs get a name of the service, so health decides on its addresses.
+        // Mail clients use the service's names, so their addresses depend on node health.
         let (service, origin) = (facts.service.all_names(), facts.origin);
         let addresses = addresses.filter(|(helo, _)| !service.contains(helo) && *helo != origin);
         for (owner, data) in addresses.chain(named.filter_map(|owner| Some((owner, spf.clone()?)))) {
@@ -159,7 +159,7 @@ impl Zone {
         }
     }
 
-    /// Gives a name the addresses of these nodes, in place of those that it has.
+    /// Replaces the addresses of a name with those of these nodes.
     fn set_addresses(&mut self, owner: &str, nodes: &[&PublicNode]) {
         if let Some(records) = self.entry(owner) {
             records.retain(|data| data.ip_addr().is_none());
@@ -173,7 +173,7 @@ impl Zone {
         }
     }
 
-    /// Makes a name exist, with all names above it. `None` if it cannot be in the zone.
+    /// Creates a name and its ancestors. Returns `None` if it cannot be in the zone.
     fn entry(&mut self, owner: &str) -> Option<&mut Vec<RData>> {
         let owner = name(owner).filter(|owner| self.origin.zone_of(owner))?;
         for labels in self.origin.iter().len()..owner.iter().len() {

@@ -1,4 +1,4 @@
-//! Which TCP connections to the floating addresses this machine has, as its kernel lists them.
+//! Lists this machine's TCP connections to the floating addresses, from the kernel's tables.
 
 use std::net::{IpAddr, SocketAddr};
 use std::{fs, io};

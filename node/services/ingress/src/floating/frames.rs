@@ -1,5 +1,6 @@
-//! What a new holder sends. Ethernet frames tell neighbours where an address is now: gratuitous ARP (RFC 5227 section 3) and the
-//! unsolicited neighbour advertisement (RFC 4861 section 7.2.6). TCP segments prompt the clients of the last holder. Pure.
+//! Builds the packets that a new holder sends. Ethernet frames announce the address to neighbours: gratuitous ARP (RFC 5227
+//! section 3) and the unsolicited neighbour advertisement (RFC 4861 section 7.2.6). TCP segments prompt the clients of the
+//! previous holder. Pure.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
@@ -12,12 +13,12 @@ const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 1);
 const ICMP_V6: u8 = 58;
 const TCP: u8 = 6;
 
-/// The flags of a segment that makes a client say how far its connection has got.
+/// The flags of a segment that makes a client reveal its sequence numbers.
 #[derive(Clone, Copy)]
 pub(super) enum Prompt {
-    /// Every TCP answers this, but a NAT drops it for its wrong numbers.
+    /// Every TCP stack answers this, but a NAT drops it because of its wrong sequence numbers.
     Ack = 0x10,
-    /// The NAT of Linux passes this on. The client answers it as RFC 5961 section 4 says.
+    /// Linux NAT forwards this. The client answers as RFC 5961 section 4 specifies.
     SynAck = 0x12,
 }
 
@@ -43,13 +44,13 @@ fn advertisement(address: Ipv6Addr, mac: Mac) -> Vec<u8> {
     let length = 32;
     let sum = checksum(&[&source[..], &destination, &[0, length, 0, ICMP_V6], &message].concat());
     message[2..4].copy_from_slice(&sum.to_be_bytes());
-    // Neighbours take it only with a hop limit of 255.
+    // Neighbours accept it only with a hop limit of 255.
     let head = [0x60, 0, 0, 0, 0, length, ICMP_V6, 255];
     let (multicast, kind) = ([0x33, 0x33, 0, 0, 0, 1], [0x86, 0xdd]);
     [&multicast[..], &mac, &kind, &head, &source, &destination, &message].concat()
 }
 
-/// A segment from the server's end of a connection, with 0 as both its numbers.
+/// A segment from the server side of a connection, with sequence and acknowledgment number 0.
 pub(super) fn segment(FloatingConnection { server, client }: FloatingConnection, prompt: Prompt) -> Vec<u8> {
     let (from, to) = (server.port().to_be_bytes(), client.port().to_be_bytes());
     // Five words of header, the flags, a window of 1,024 bytes, room for the checksum, no urgent data.

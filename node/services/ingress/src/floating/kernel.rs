@@ -1,7 +1,7 @@
-//! What floating addresses need of the kernel: it finds their interface, adds and removes them over netlink, and sends packets.
+//! Kernel operations for floating addresses: finds their interface, adds and removes them over netlink, and sends packets.
 //!
-//! Invariant: an address is added without a network and as deprecated. So no route changes, and the machine's own connections
-//! never leave from it.
+//! Invariant: an address is added without a subnet and as deprecated, so no route changes and outgoing connections never use it
+//! as their source.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -22,7 +22,7 @@ use tokio::time::Instant;
 
 use super::frames::{Prompt, announcement, segment};
 
-/// See the module.
+/// The netlink and packet sockets for floating addresses.
 pub struct Kernel {
     netlink: Handle,
     /// Only sends.
@@ -89,7 +89,7 @@ impl Kernel {
         lifetime.ifa_valid = until.saturating_duration_since(Instant::now()).as_secs().try_into()?;
         ensure!(lifetime.ifa_valid > 0, "the directory has answered too slowly");
         let mut request = self.request(place.address, place.link.ifindex().try_into()?).replace();
-        // The turn rules out a duplicate, and looking for one would take a second.
+        // The turn rules out a duplicate, and duplicate address detection would take a second.
         let flags = AddressAttribute::Flags(AddressFlags::Nodad | AddressFlags::Noprefixroute);
         request
             .message_mut()
@@ -105,7 +105,7 @@ impl Kernel {
         removed.with_context(|| format!("remove {}", place.address))
     }
 
-    /// Tells the neighbours that an address is here.
+    /// Announces an address to the neighbours.
     pub(super) fn announce(&self, Placed { address, link }: &Placed) -> anyhow::Result<()> {
         let frame = announcement(*address, link.addr().context("the interface has no address")?);
         match sendto(self.frames.as_raw_fd(), &frame, link, MsgFlags::empty()) {
@@ -130,7 +130,7 @@ impl Kernel {
     }
 }
 
-/// Sends one segment on each connection. This machine has to have their floating addresses. Blocks.
+/// Sends one segment on each connection. This machine must hold their floating addresses. Blocks.
 pub(super) fn prompt(connections: &[FloatingConnection], prompt: Prompt) -> io::Result<()> {
     let without_port = |end: SocketAddr| SockaddrStorage::from(SocketAddr::new(end.ip(), 0));
     let servers = BTreeSet::from_iter(connections.iter().map(|connection| connection.server));

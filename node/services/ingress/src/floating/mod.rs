@@ -1,11 +1,11 @@
-//! Floating addresses: one node has them on its network interface, and another one takes over when that node is gone.
-//! `docs/developer/directory.md` has the states of a turn.
+//! Floating addresses: one node holds them on its network interface, and they fail over to another node when it is gone. A turn
+//! is one node's term as holder; `docs/developer/directory.md` has its states.
 //!
 //! Invariants
 //! - No two machines have the addresses at once. A node gives them a lifetime that ends [`CONTACT_LASTS`] after it last asked a
-//!   majority whose turn it is. So the kernel drops them if the node is cut off, hangs, or is killed, and the next holder waits
-//!   longer than that. No clocks are compared.
-//! - A holder keeps them as long as it can, also while it is drained: every move breaks connections.
+//!   quorum who the holder is. The kernel thus drops them if the node is partitioned, hangs or is killed, and the next holder
+//!   waits longer than that. No clocks are compared.
+//! - A holder keeps them as long as it can, even while drained, because every move breaks connections.
 //!
 //! [`CONTACT_LASTS`]: membership::contact::limits::CONTACT_LASTS
 
@@ -38,7 +38,7 @@ use self::turns::{Fitness, Sight, Step, Turns};
 use crate::dns::limits::{FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, TURN_END_WITHIN, UNFIT_FOR};
 use crate::dns::public_nodes;
 
-/// See the module.
+/// The worker that claims, renews and releases the floating addresses.
 pub struct Floating {
     local: Arc<NodeContext>,
     directory: Directory,
@@ -50,9 +50,9 @@ pub struct Floating {
 
 struct State {
     turns: Turns,
-    /// What this node has given its interfaces, and not taken away again. The kernel may have.
+    /// The addresses that this node has added and not removed. The kernel may have expired them.
     placed: Vec<Placed>,
-    /// Until when it has them, and how often it has renewed them without a gap.
+    /// The lease's expiry, and the number of consecutive renewals.
     lease: Option<(Instant, u64)>,
     /// Why this node last could not hold them.
     trouble: Option<String>,
@@ -94,7 +94,7 @@ impl Floating {
         &self.local.config.service.floating_addresses
     }
 
-    /// Acts on each answer of a majority, and tells whose turn it is. Never ends.
+    /// Acts on each response from a quorum, and publishes the current holder. Never returns.
     async fn take_turns(&self, holder: watch::Sender<Option<NodeId>>) {
         let (state, mut contact) = (&mut *self.state.lock().await, Contact::new(&self.local.replicator));
         loop {
@@ -120,7 +120,7 @@ impl Floating {
         }
     }
 
-    /// Where the addresses would go; `None` if this node cannot hold them now.
+    /// Finds the interfaces for the addresses. Returns `None` if this node cannot hold them now.
     fn places(&self, state: &mut State) -> Option<Vec<Placed>> {
         let mut listeners = self.local.config.node(&self.local.name)?.listeners.keys();
         let takes_clients = listeners.any(|listener| MailRole::of(*listener).is_some());
@@ -147,7 +147,8 @@ impl Floating {
                 (true, false) => Fitness::Reluctant,
                 (true, true) => Fitness::Willing,
             },
-            // Only the leader judges. Two nodes that cannot reach each other would take the turn from each other for ever.
+            // Only the leader decides. Otherwise two nodes that cannot reach each other would take the turn from each other
+            // forever.
             is_holder_silent: self.local.replicator.leads(GroupId::SYSTEM) && turn.holder.is_some_and(is_gone),
         }
     }
@@ -192,13 +193,13 @@ impl Floating {
     }
 
     async fn pass(&self, next: Turn) {
-        // The next look shows who has won.
+        // The next read shows which node won.
         if let Err(error) = self.directory.change(PassTurn { next }).await {
-            tracing::debug!(%error, "the turn of the floating addresses was not passed");
+            tracing::debug!(%error, "failed to change the holder of the floating addresses");
         }
     }
 
-    /// One event for each new reason.
+    /// Emits one event for each new error.
     fn complain(&self, state: &mut State, error: &anyhow::Error) {
         let text = format!("node {} cannot hold the floating addresses: {error:#}", self.local.name);
         if state.trouble.replace(text.clone()).as_ref() != Some(&text) {

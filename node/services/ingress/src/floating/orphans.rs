@@ -1,10 +1,10 @@
-//! Ends the connections that an earlier holder of the floating addresses has left open.
+//! Resets the connections that a previous holder of the floating addresses left open.
 //!
-//! An idle client would wait for news on such a connection until it next sends something. So every node keeps a copy of the
-//! holder's list of connections. A new holder sends each client a segment with wrong numbers. The client answers with the right
-//! ones (RFC 9293 3.10.7.4), and the kernel here answers that with a reset which the client takes.
+//! An idle client would wait for updates on such a connection until it next sends something. Every node therefore keeps a copy of
+//! the holder's connection list. A new holder sends each client a segment with wrong sequence numbers. The client answers with
+//! the right ones (RFC 9293 3.10.7.4), and the local kernel replies with a reset that the client accepts.
 //!
-//! Invariant: a connection that is alive takes no harm from such a segment. So the list may be old.
+//! Invariant: such a segment does not harm a live connection, so the list may be stale.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -22,7 +22,7 @@ use super::frames::Prompt;
 use super::kernel;
 use crate::dns::limits::{FIRST_ANNOUNCEMENTS, LISTED_EVERY};
 
-/// See the module.
+/// Tracks the holder's connections, to reset them after a failover.
 pub(super) struct Orphans {
     local: Arc<NodeContext>,
     calls: NodeCalls,
@@ -39,7 +39,7 @@ impl Orphans {
         }
     }
 
-    /// Copies the list of the holder again and again, while that is another node. Never ends.
+    /// Periodically copies the holder's list while another node is the holder. Never returns.
     pub(super) async fn follow(&self, holder: watch::Receiver<Option<NodeId>>) {
         loop {
             let others = self.local.machines.now().nodes.len().saturating_sub(1).max(1);
@@ -49,8 +49,8 @@ impl Orphans {
             };
             match self.list_of(holder).await {
                 Ok(list) => self.remember(list.into()),
-                // The list matters most when its node no longer answers.
-                Err(error) => tracing::debug!(%error, "the holder of the floating addresses lists no connections"),
+                // Keep the old list: it matters most when its node no longer answers.
+                Err(error) => tracing::debug!(%error, "failed to list the connections of the floating address holder"),
             }
         }
     }
@@ -68,7 +68,7 @@ impl Orphans {
         // The next renewal must not wait for this.
         drop(spawn_blocking(move || {
             if let Err(error) = kernel::prompt(&known, prompt) {
-                tracing::warn!(%error, "connections of the last holder of the floating addresses stay open");
+                tracing::warn!(%error, "failed to reset the connections of the previous floating address holder");
             }
         }));
     }

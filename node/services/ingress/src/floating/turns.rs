@@ -1,4 +1,4 @@
-//! Decides what a node does about the floating addresses. Pure: what it sees and the time go in, a step comes out.
+//! Decides what a node does about the floating addresses. Pure: maps its observations and the time to a step.
 //!
 //! Invariant: a turn begins with `may_overlap` unless every earlier holder is known to have dropped the addresses.
 
@@ -12,13 +12,13 @@ use crate::dns::limits::{HOLDER_SILENT_AFTER, OVERLAP_ENDS_AFTER, RELUCTANT_FOR}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fitness {
     Willing,
-    /// It is drained, or has no shelf in use. It still serves, so it is better than nobody.
+    /// The node is drained or has no shelf in use. It still serves clients, so it is better than no holder.
     Reluctant,
     /// Clients would not reach it there.
     Unable,
 }
 
-/// What a node sees right after a majority has answered.
+/// What a node observes right after a quorum has answered.
 #[derive(Clone, Copy)]
 pub(super) struct Sight {
     pub(super) turn: Turn,
@@ -26,7 +26,7 @@ pub(super) struct Sight {
     pub(super) is_holder_silent: bool,
 }
 
-/// What it does. Unless it holds the addresses, it first drops them.
+/// The node's next action. Except for `Hold`, it first drops the addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
     Wait,
@@ -35,13 +35,13 @@ pub(super) enum Step {
     Pass(Turn),
 }
 
-/// What one node remembers.
+/// One node's state for these decisions.
 pub(super) struct Turns {
     node: NodeId,
     /// The last turn, and when this node first saw it. The turn began before that.
     seen: Option<(Turn, Instant)>,
     silent_since: Option<Instant>,
-    /// When this process began, if it was the turn of its node already.
+    /// When this process started, if its node was already the holder.
     found_own_at: Option<Instant>,
 }
 
@@ -81,7 +81,7 @@ impl Turns {
         (turn.holder == Some(self.node)).then(|| after(turn, None, is_unsure))
     }
 
-    /// Since when this node has known of a turn.
+    /// Records a turn, and returns when this node first saw it.
     fn see(&mut self, turn: Turn, now: Instant) -> Instant {
         match self.seen {
             Some((seen, since)) if seen == turn => return since,
@@ -174,7 +174,7 @@ mod tests {
             (0..3).filter(|node| self.now < self.machines[*node].until).collect()
         }
 
-        /// Seconds until `node` holds the addresses, if it looks once a second.
+        /// Seconds until `node` holds the addresses, if it checks once a second.
         fn seconds_until_held(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) -> u64 {
             let found = (0..FAILOVER_WITHIN.as_secs()).find(|_| {
                 self.now += SECOND;
@@ -207,7 +207,7 @@ mod tests {
     }
 
     proptest! {
-        /// Nodes look when they please, judge each other wrongly, lose their links, and are killed and started again.
+        /// Nodes check at random times, misjudge each other, lose their links, and are killed and restarted.
         #[test]
         fn no_two_machines_have_the_addresses_at_once(
             looks in prop::collection::vec((0..3_usize, 0..8_u8, prop::bool::weighted(0.8), 0..1_500_u64), 0..400),

@@ -1,4 +1,4 @@
-//! What an owner does who has shown the account's own password, and the words for what came of it.
+//! The actions of an owner who has given the account's main password, and the texts for their results.
 
 use std::net::IpAddr;
 
@@ -18,19 +18,19 @@ use tokio::time::timeout;
 use super::{Action, Desk, Fields, Notice, Page, SignedIn, refusal};
 use crate::limits::{OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN};
 
-/// See the module.
+/// An authenticated account owner.
 pub(super) struct Owner {
     pub(super) desk: Desk,
     pub(super) user: LoggedIn,
     /// As it was before the change.
     pub(super) account: Account,
     pub(super) client: IpAddr,
-    /// Whether the cluster is at the level of app passwords.
+    /// Whether the cluster's level supports app passwords.
     pub(super) has_app_passwords: bool,
 }
 
 impl Owner {
-    /// Does what the form says, and shows the account as it is then.
+    /// Performs the form's action, and renders the account's new state.
     pub(super) async fn serve(self, fields: Fields) -> Page {
         let done = match fields.action {
             Action::Show => return self.page(None, Some(self.account.clone())),
@@ -51,7 +51,7 @@ impl Owner {
         self.page(Some(notice), account)
     }
 
-    /// Without the account, the notice stands above the form that signs in.
+    /// Without an account, the notice appears above the sign-in form.
     fn page(&self, notice: Option<Notice>, account: Option<Account>) -> Page {
         let signed_in = account.map(|account| SignedIn {
             has_app_passwords: self.has_app_passwords,

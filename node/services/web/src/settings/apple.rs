@@ -31,10 +31,10 @@ struct Profile<'a> {
 }
 
 impl Profile<'_> {
-    /// The id of one part. It is the same at every node and every time, so that a profile replaces its older self.
+    /// The UUID of one part. It is stable across nodes and time, so that a profile replaces its older version.
     fn uuid(&self, part: &str) -> String {
         let hex = blake3::hash(format!("{} {part} {}", self.name, self.address).as_bytes()).to_hex();
-        // Version 8 leaves the other digits to whoever makes it (RFC 9562).
+        // In version 8, the other digits are application-defined (RFC 9562).
         format!(
             "{}-{}-8{}-8{}-{}",
             &hex[..8],
@@ -76,6 +76,6 @@ pub(super) async fn answer(
             "attachment; filename=\"mail.mobileconfig\"",
         ),
     ];
-    // Devices take a profile without a signature, too, and say that it has none.
+    // Devices also accept an unsigned profile, and mark it as such.
     Ok((headers, signed.unwrap_or(profile.into_bytes())))
 }

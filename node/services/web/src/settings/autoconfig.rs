@@ -35,7 +35,7 @@ pub(super) async fn answer(
         Some(text) => address(&text)?.domain().clone(),
         None => asked_name(&uri, &headers).map_or_else(|| site.name().clone(), without_label),
     };
-    // A program that keeps the address to itself, and was led here from HTTP, has only the service's name left to ask by.
+    // A client that omits the address and was redirected from HTTP can only ask with the service's name.
     if !site.local.config.service.all_names().contains(&domain) {
         ensure_served(&site, &domain).await?;
     }

@@ -22,7 +22,7 @@ struct Answer<'a> {
     servers: &'a [Server],
 }
 
-/// The protocol has its errors in the body, under status 200.
+/// The protocol reports errors in the body, with status 200.
 pub(super) async fn answer(State(site): State<Arc<Site>>, body: Bytes) -> Response {
     let outcome = login(&site, &body).await.map_err(|refusal| match refusal.status {
         StatusCode::NOT_FOUND => (500, refusal.text),
@@ -43,7 +43,7 @@ async fn login(site: &Site, body: &[u8]) -> Result<String, Refusal> {
     Ok(address.to_string())
 }
 
-/// The text of the first element of this name. Entities of the sender's own are not expanded.
+/// The text of the first element of this name. Custom entities are not expanded.
 fn element(xml: &str, name: &str) -> Option<String> {
     let mut reader = Reader::from_str(xml);
     loop {

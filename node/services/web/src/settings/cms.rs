@@ -1,7 +1,7 @@
-//! Signs a document with a key of TLS, as CMS SignedData with the document inside (RFC 5652).
+//! Signs a document with a TLS key, as CMS SignedData with the document embedded (RFC 5652).
 //!
-//! Invariant: the key signs only two attributes, in which the document is a hash. No visitor can make that pass for a part of a
-//! TLS handshake.
+//! Invariant: the key signs only two attributes, which contain the document only as a hash. A visitor cannot pass that off as
+//! part of a TLS handshake.
 
 use aws_lc_rs::digest::{self, digest};
 use rustls::SignatureScheme;

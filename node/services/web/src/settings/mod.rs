@@ -1,8 +1,8 @@
-//! Settings that mail programs fetch by themselves, so that people type only address and password.
+//! Automatic configuration of mail clients, so that users enter only their address and password.
 //!
 //! Invariants
-//! - The answer depends on the domain of an address alone. Nothing here looks an account up.
-//! - Every server that is named is encrypted, with TLS from the first byte where that is on (RFC 8314).
+//! - The response depends only on the domain of the address. Nothing here looks up an account.
+//! - Every listed server is encrypted, with implicit TLS where that is enabled (RFC 8314).
 
 mod apple;
 mod autoconfig;
@@ -34,13 +34,13 @@ pub(super) fn routes() -> Router<Arc<Site>> {
         .route("/mail.mobileconfig", get(apple::answer))
 }
 
-/// One way to one service.
+/// One endpoint of one service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Server {
     pub(super) service: Service,
     pub(super) host: Domain,
     pub(super) port: u16,
-    /// TLS from the first byte, else STARTTLS.
+    /// Implicit TLS if true, otherwise STARTTLS.
     pub(super) is_tls: bool,
 }
 
@@ -68,7 +68,7 @@ impl Server {
         self.service == Service::Submission
     }
 
-    /// As the formats call it, in one letter case or the other.
+    /// The protocol name in the configuration formats, which differ only in letter case.
     fn protocol(&self) -> &'static str {
         match self.service {
             Service::Imap => "imap",
@@ -78,9 +78,9 @@ impl Server {
     }
 }
 
-/// Reads what somebody has typed.
+/// Parses an address that a user entered.
 fn address(text: &str) -> Result<Address, Refusal> {
-    // XML has no way to write these two.
+    // XML cannot represent these two characters.
     let is_text = !text.contains(['\u{fffe}', '\u{ffff}']);
     let address = Address::new(text.trim()).ok().filter(|_| is_text);
     let wrong = "This is no mail address. Type it in full, as in name@example.org.";

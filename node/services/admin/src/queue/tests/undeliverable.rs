@@ -14,7 +14,7 @@ use node_testing::node_at_forwarding_level;
 
 use super::*;
 
-/// Forwarded mail fails for these recipients of one domain, and is kept. Returns its id.
+/// Stores a forwarded message as undeliverable for these recipients of one domain. Returns its id.
 async fn keep(context: &DeliveryContext, number: u64, recipients: &[&str]) -> String {
     keep_mail(context, number, forwarded(recipients)).await
 }
