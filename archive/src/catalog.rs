@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::GroupId;
 
-use crate::error::{ArchiveError, Fault, Flaw, aside, of_reading, or_fault};
+use crate::error::{ArchiveError, Fault, Flaw, of_reading, or_fault, run_blocking};
 use crate::frame::Front;
 use crate::key::BackupKey;
 use crate::label::Archive;
@@ -169,7 +169,7 @@ impl Catalog {
         let start = read.pieces.first().map_or(0, |(_, _, slot)| slot.range().start);
         let part = self.archive.place().read(&file, Some(start..read.end())).await;
         let part = or_fault(part.map_err(|error| of_reading(&file, error)))?;
-        aside(move || {
+        run_blocking(move || {
             let mut opener = Opener::new(&envelopes, key.as_ref())?;
             let mut open = |name, slot: Slot| {
                 let stored = slot.within(part.as_ref().map_err(Fault::clone)?, start);

@@ -14,7 +14,7 @@ use tokio::time::sleep;
 
 use crate::base::{self, Base};
 use crate::catalog::{Catalog, Pack};
-use crate::error::{ArchiveError, Fault, Flaw, aside, or_fault};
+use crate::error::{ArchiveError, Fault, Flaw, or_fault, run_blocking};
 use crate::frame::Front;
 use crate::history::{Gap, History};
 use crate::key::BackupKey;
@@ -196,7 +196,7 @@ impl Check<'_> {
                         body,
                         key,
                     };
-                    aside(move || open(file)).await
+                    run_blocking(move || open(file)).await
                 }
                 Err(error) => Err(error),
             };

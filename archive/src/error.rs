@@ -141,7 +141,7 @@ pub(crate) fn or_fault<T>(outcome: Result<T, ArchiveError>) -> Result<Result<T, 
 }
 
 /// Runs hashing, compression and encryption on a blocking thread, so that they delay no client.
-pub(crate) async fn aside<T: Send + 'static>(
+pub(crate) async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, ArchiveError> + Send + 'static,
 ) -> Result<T, ArchiveError> {
     let done = tokio::task::spawn_blocking(work).await;

@@ -183,7 +183,7 @@ impl SealingKey {
     }
 
     /// A pseudorandom number that depends only on this key and the key of a row.
-    pub(crate) fn dice_of(&self, key: &[u8]) -> u64 {
+    pub(crate) fn row_hash(&self, key: &[u8]) -> u64 {
         first_number(&self.hash(2, key))
     }
 

@@ -58,7 +58,7 @@ pub(crate) struct Envelopes(Vec<ByteVec>);
 
 impl Envelopes {
     /// Hashes all inputs that are needed to decrypt a stored piece.
-    pub(crate) fn print_of(&self, name: PieceName, slot: Slot, stored: &[u8]) -> blake3::Hash {
+    pub(crate) fn fingerprint_of(&self, name: PieceName, slot: Slot, stored: &[u8]) -> blake3::Hash {
         let envelope = self.0.get(slot.key as usize).map(|envelope| blake3::hash(envelope));
         let mut hasher = blake3::Hasher::new();
         hasher.update(&name.0).update(&envelope.map_or([0; 32], Into::into));

@@ -152,7 +152,7 @@ async fn replace(archive: &Archive, group: GroupId, stale: Vec<&Pack>, needed: &
             };
             let stored = slot.within(&body, front.body().0 as u64);
             let stored = stored.ok_or_else(|| front.damaged())?;
-            if prints.insert(pack.envelopes.print_of(name, slot, stored)) {
+            if prints.insert(pack.envelopes.fingerprint_of(name, slot, stored)) {
                 packers[usize::from(is_of_latest)].copy(name, slot, stored, &pack.envelopes);
             }
         }

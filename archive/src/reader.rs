@@ -14,7 +14,7 @@ use tokio::sync::Mutex;
 
 use crate::base::{Base, Row};
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, Fault, Flaw, aside, or_fault};
+use crate::error::{ArchiveError, Fault, Flaw, or_fault, run_blocking};
 use crate::frame::Front;
 use crate::history::{History, Route};
 use crate::key::BackupKey;
@@ -123,7 +123,7 @@ impl Reader {
     pub async fn segment(&self, group: GroupId, name: SegmentName) -> Result<Vec<Entry>, ArchiveError> {
         let (front, body) = Front::read_whole(self.archive.place(), &name.file(group)).await?;
         let key = self.key.clone();
-        aside(move || segment::open(&front, &body, &key)).await
+        run_blocking(move || segment::open(&front, &body, &key)).await
     }
 }
 
@@ -164,7 +164,7 @@ impl BaseReader {
     pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
         let names = self.rows.chunks(ROWS_PIECES_AT_ONCE).nth(page).unwrap_or_default();
         let (pieces, group) = (self.read(names).await?, self.group);
-        aside(move || {
+        run_blocking(move || {
             let rows: Option<Vec<_>> = pieces.iter().map(|piece| pairs::unpack(piece)).collect();
             let rows = rows.ok_or_else(|| Flaw::Damaged.of(&PackName::folder(group)))?;
             Ok(rows.into_iter().flatten().collect())

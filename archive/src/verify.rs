@@ -16,14 +16,14 @@ use mail_model::GroupId;
 
 use crate::base::Base;
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, aside, of_reading, or_fault};
+use crate::error::{ArchiveError, of_reading, or_fault, run_blocking};
 use crate::frame::Front;
 use crate::label::Archive;
 use crate::limits::{VERIFY_PACKS_AT_ONCE, VERIFY_RUNS};
 use crate::names::{FileName, PackName, PieceName};
 
 /// The existing data that a new base of one group may reuse.
-pub(crate) struct Stock {
+pub(crate) struct ReusableData {
     pub(crate) catalog: Catalog,
     /// The latest base, if it can be read.
     pub(crate) latest: Option<Arc<Base>>,
@@ -33,25 +33,25 @@ pub(crate) struct Stock {
 
 /// Selects which packs of the latest base are verified.
 #[derive(Clone, Copy)]
-pub(crate) struct Share {
+pub(crate) struct VerifySelection {
     /// Counts the bases of the group.
     pub(crate) turn: u64,
     /// If the packs total at most this many bytes, all are verified.
     pub(crate) all_up_to_bytes: u64,
 }
 
-impl Stock {
+impl ReusableData {
     /// Returns the pieces that a new base need not write, each with its pack. Calls `progress` after reading each pack.
     pub(crate) async fn verify(
         self: &Arc<Self>,
         (archive, group): (&Archive, GroupId),
-        share: Share,
+        share: VerifySelection,
         progress: &(dyn Fn() + Sync),
     ) -> Result<HashMap<PieceName, PackName>, ArchiveError> {
         let (mut verified, mut damaged) = (HashSet::new(), HashSet::new());
         loop {
             let (stock, avoided) = (self.clone(), damaged.clone());
-            let (pieces, mut due) = aside(move || {
+            let (pieces, mut due) = run_blocking(move || {
                 let pieces = stock.pieces(&avoided);
                 let due = stock.due(&pieces, share);
                 Ok((pieces, due))
@@ -84,7 +84,7 @@ impl Stock {
     }
 
     /// The packs of these pieces that are to be verified now.
-    fn due(&self, pieces: &HashMap<PieceName, PackName>, share: Share) -> Vec<PackName> {
+    fn due(&self, pieces: &HashMap<PieceName, PackName>, share: VerifySelection) -> Vec<PackName> {
         let used: BTreeSet<_> = pieces.values().copied().collect();
         let packs = self.catalog.packs().iter().filter(|pack| used.contains(&pack.name));
         let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= share.all_up_to_bytes;
@@ -97,7 +97,7 @@ impl Stock {
 
 async fn is_whole(archive: &Archive, file: String) -> Result<bool, ArchiveError> {
     let checked = match archive.place().read(&file, None).await {
-        Ok(bytes) => aside(move || Front::of_whole(&file, &bytes).map(drop)).await,
+        Ok(bytes) => run_blocking(move || Front::of_whole(&file, &bytes).map(drop)).await,
         Err(error) => Err(of_reading(&file, error)),
     };
     let checked = or_fault(checked)?;

@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 
 use crate::base::{self, Audit, Base, Blob, Head, Row};
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, aside, or_fault};
+use crate::error::{ArchiveError, or_fault, run_blocking};
 use crate::history::History;
 use crate::key::SealingKey;
 use crate::label::{Archive, read_label};
@@ -31,7 +31,7 @@ use crate::pack::Packer;
 use crate::place::LABELS;
 use crate::receipt::Receipt;
 use crate::segment::{self, Entry};
-use crate::verify::{Share, Stock};
+use crate::verify::{ReusableData, VerifySelection};
 use crate::{frame, pairs};
 
 /// Adds segments and bases to an archive. Cheap to clone.
@@ -78,7 +78,8 @@ impl Writer {
     /// An error of the place, or a fault of an existing file with this name.
     pub async fn segment(&self, group: GroupId, name: SegmentName, entries: Vec<Entry>) -> Result<u64, ArchiveError> {
         let (file, key) = (name.file(group), self.key.clone());
-        let (file, bytes) = aside(move || segment::make(&file, &entries, &key).map(|bytes| (file, bytes))).await?;
+        let (file, bytes) =
+            run_blocking(move || segment::make(&file, &entries, &key).map(|bytes| (file, bytes))).await?;
         let added = frame::put(self.archive.place(), &file, bytes, Some(&self.key)).await?;
         Receipt::Segment(name).write(&self.archive, group, &self.key).await?;
         Ok(added)
@@ -131,7 +132,7 @@ impl Writer {
                 .map(Arc::new);
         }
         let audit = latest.as_ref().and_then(|base| base.head.audit);
-        let share = Share {
+        let share = VerifySelection {
             // While nodes of release 0.11.0 write some of the bases, the rotation must not always restart at the same subset.
             turn: audit.map_or(start.position.entry.index.0, |audit| audit.turn.wrapping_add(1)),
             // Only a later base advances the rotation.
@@ -141,16 +142,16 @@ impl Writer {
             },
         };
         let latest_ms = position.map_or(0, |latest| latest.time_ms);
-        let stock = Arc::new(Stock {
+        let stock = Arc::new(ReusableData {
             catalog,
             latest,
             latest_ms,
         });
         let kept = stock.verify((archive, group), share, progress).await?;
         let entry = start.position.entry;
-        let is_descendant = aside(move || Ok(history.descends_from_latest_base(entry))).await?;
+        let is_descendant = run_blocking(move || Ok(history.descends_from_latest_base(entry))).await?;
         Ok(BaseWriter {
-            cutter: Some(Box::new(Cutter::new(self.key.clone(), kept, start.position.time_ms))),
+            cutter: Some(Box::new(Chunker::new(self.key.clone(), kept, start.position.time_ms))),
             ancestor: stock.latest.clone().filter(|_| is_descendant),
             stock,
             turn: share.turn,
@@ -186,10 +187,10 @@ pub struct BaseWriter {
     writer: Writer,
     start: BaseStart,
     ancestor: Option<Arc<Base>>,
-    stock: Arc<Stock>,
+    stock: Arc<ReusableData>,
     turn: u64,
     /// `None` while it runs on a blocking thread.
-    cutter: Option<Box<Cutter>>,
+    cutter: Option<Box<Chunker>>,
     /// At most one, which runs while the next pack is made.
     uploads: JoinSet<Result<u64, ArchiveError>>,
     added_bytes: u64,
@@ -280,18 +281,18 @@ impl BaseWriter {
         Ok(self.added_bytes + added)
     }
 
-    /// Runs `work` on the `Cutter`, and uploads the packs that it has filled.
+    /// Runs `work` on the `Chunker`, and uploads the packs that it has filled.
     async fn work<T: Send + 'static>(
         &mut self,
-        work: impl FnOnce(&mut Cutter) -> Result<T, ArchiveError> + Send + 'static,
+        work: impl FnOnce(&mut Chunker) -> Result<T, ArchiveError> + Send + 'static,
     ) -> Result<T, ArchiveError> {
         let mut cutter = self.cutter.take().ok_or(ArchiveError::Failed("an earlier step"))?;
-        let (outcome, mut cutter) = aside(move || Ok((work(&mut cutter)?, cutter))).await?;
+        let (outcome, mut cutter) = run_blocking(move || Ok((work(&mut cutter)?, cutter))).await?;
         for (name, packer) in mem::take(&mut cutter.full) {
             self.wait_for_upload().await?;
             let (archive, file) = (self.writer.archive.clone(), name.file(self.start.group));
             self.uploads.spawn(async move {
-                let (bytes, file) = aside(move || Ok((packer.finish(&file)?, file))).await?;
+                let (bytes, file) = run_blocking(move || Ok((packer.finish(&file)?, file))).await?;
                 frame::put(archive.place(), &file, bytes, None).await
             });
         }
@@ -308,7 +309,7 @@ impl BaseWriter {
 }
 
 /// Cuts a state into pieces, and packs those that are new. No I/O.
-struct Cutter {
+struct Chunker {
     key: SealingKey,
     /// The pieces that the base may rely on, and where they are.
     kept: HashMap<PieceName, PackName>,
@@ -322,7 +323,7 @@ struct Cutter {
     lost_blobs: u64,
 }
 
-impl Cutter {
+impl Chunker {
     fn new(key: SealingKey, kept: HashMap<PieceName, PackName>, time_ms: u64) -> Self {
         Self {
             key,
@@ -347,7 +348,7 @@ impl Cutter {
     /// Each row alone decides whether it ends a piece (content-defined chunking). So a changed row affects at most two pieces.
     fn add_row(&mut self, key: &[u8], value: &[u8]) -> Result<(), ArchiveError> {
         pairs::push(&mut self.rows, key, value);
-        let ends_piece = self.key.dice_of(key) % u64::from(ROWS_PIECE_BYTES) < (key.len() + value.len()) as u64;
+        let ends_piece = self.key.row_hash(key) % u64::from(ROWS_PIECE_BYTES) < (key.len() + value.len()) as u64;
         match ends_piece || self.rows.len() >= ROWS_PIECE_BYTES_MAX {
             true => self.end_rows(),
             false => Ok(()),

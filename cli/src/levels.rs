@@ -130,13 +130,13 @@ impl LevelStatus {
             _ if !self.groups_behind.is_empty() => Step::Wait,
             None => Step::Done,
             Some(_) if !is_in_order => Step::Blocked("first fix what holdfast status reports".to_owned()),
-            Some(next) if !next.waits_for.is_empty() => Step::Blocked(self.ignorance(next)),
+            Some(next) if !next.waits_for.is_empty() => Step::Blocked(self.blocked_reason(next)),
             Some(next) => Step::Raise(next.clone()),
         }
     }
 
     /// Explains which nodes block the next level.
-    fn ignorance(&self, next: &NextLevel) -> String {
+    fn blocked_reason(&self, next: &NextLevel) -> String {
         let waiting: Vec<&NodeLevel> = self.waiting(next).collect();
         let level = next.level;
         match waiting[..] {
@@ -367,7 +367,7 @@ mod tests {
              programs before 0.3.0 then. Level 2 brings faster searches"
         );
         assert!(matches!(status.step(true), Step::Raise(next) if next.level == 2));
-        let blocked = Step::Blocked("first put in order what holdfast status says".to_owned());
+        let blocked = Step::Blocked("first fix what holdfast status reports".to_owned());
         assert_eq!(status.step(false), blocked);
     }
 

@@ -669,8 +669,8 @@ call!(ListEvents, "events", Page<EventRow>);
 
 /// Lists a node's events that are not in the journal yet. The journal accepts none while the system group has no quorum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListUntold {}
-call!(ListUntold, "events/untold", Vec<EventRow>);
+pub struct ListPendingEvents {}
+call!(ListPendingEvents, "events/untold", Vec<EventRow>);
 
 /// A cluster event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -760,7 +760,7 @@ mod tests {
             EndSessions::PATH,
             Trace::PATH,
             ListEvents::PATH,
-            ListUntold::PATH,
+            ListPendingEvents::PATH,
             GetShelf::PATH,
             LookAtShelf::PATH,
             ScrubShelf::PATH,

@@ -12,7 +12,7 @@ use std::io;
 use std::path::Path;
 
 use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
-use placement::{Assignment, GroupPlan, Labels, Spot};
+use placement::{Assignment, GroupPlan, Labels, ShelfSite};
 use serde::{Deserialize, Serialize};
 
 use crate::config::ClusterConfig;
@@ -264,10 +264,10 @@ impl FoundingPlan {
 
     /// The shelves of `nodes` as placement sees them.
     #[must_use]
-    pub fn spots(nodes: &[NodePlan]) -> Vec<Spot> {
+    pub fn spots(nodes: &[NodePlan]) -> Vec<ShelfSite> {
         let of_node = |node: &NodePlan| {
             let id = node.id;
-            let spot = move |shelf: &ShelfPlan| Spot {
+            let spot = move |shelf: &ShelfPlan| ShelfSite {
                 node: id,
                 shelf: shelf.id,
                 labels: shelf.labels.clone(),

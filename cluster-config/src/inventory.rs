@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::{fmt, io};
 
 use mail_model::{ClusterId, NodeId, ShelfId};
-use placement::{Labels, Spot};
+use placement::{Labels, ShelfSite};
 use serde::{Deserialize, Serialize};
 
 use crate::keys::KeyEntry;
@@ -49,14 +49,14 @@ pub struct NodeEntry {
     /// Its name.
     pub name: String,
     /// `None` while the address is only in cluster files.
-    pub reach: Option<Reach>,
+    pub reach: Option<NodeEndpoint>,
     /// At least one.
     pub shelves: Vec<ShelfEntry>,
 }
 
 /// The address of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reach {
+pub struct NodeEndpoint {
     /// A host name or an IP address.
     pub host: String,
     /// The port for other nodes; `None` if that listener is off.
@@ -226,13 +226,13 @@ impl Inventory {
 
     /// All shelves, as placement sees them.
     #[must_use]
-    pub fn spots(&self) -> Vec<Spot> {
+    pub fn spots(&self) -> Vec<ShelfSite> {
         let shelves = self
             .nodes
             .iter()
             .flat_map(|node| node.shelves.iter().map(|shelf| (node.id, shelf)));
         shelves
-            .map(|(node, shelf)| Spot {
+            .map(|(node, shelf)| ShelfSite {
                 node,
                 shelf: shelf.id,
                 labels: shelf.labels.clone(),
@@ -263,7 +263,7 @@ impl ShelfEntry {
     }
 }
 
-impl Reach {
+impl NodeEndpoint {
     /// The address from the cluster file.
     #[must_use]
     pub fn of(node: &NodeConfig) -> Self {
@@ -276,7 +276,7 @@ impl Reach {
     }
 }
 
-impl fmt::Display for Reach {
+impl fmt::Display for NodeEndpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [quic, admin] =
             [self.node_port, self.admin_port].map(|port| port.map_or("off".to_owned(), |port| port.to_string()));

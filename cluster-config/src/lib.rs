@@ -50,7 +50,7 @@ pub use inbound::{
     AtMost, BlockAction, BlockList, FilterConfig, FilterHost, FilterKind, InboundConfig, ListKind, ListSource,
     Subscription, WhenAbsent,
 };
-pub use inventory::{FormerNode, INVENTORY_FILE, Inventory, InventoryError, NodeEntry, Reach, ShelfEntry};
+pub use inventory::{FormerNode, INVENTORY_FILE, Inventory, InventoryError, NodeEndpoint, NodeEntry, ShelfEntry};
 pub use listener::{ListenAt, Listener, Transport, https_origin};
 pub use mail_role::MailRole;
 pub use name::{InvalidName, Name};

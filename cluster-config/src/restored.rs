@@ -102,13 +102,13 @@ pub struct SurveyRequest {
     /// The key of the former CA (PKCS #8), if the recovery key is available.
     pub former_authority: Option<Vec<u8>>,
     /// The new cluster, which receives the secret that this key decrypts.
-    pub heir: Heir,
+    pub heir: NewClusterKeys,
 }
 
 /// The keys of the new cluster.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Heir {
+pub struct NewClusterKeys {
     /// Its id.
     #[serde(with = "id_text")]
     pub cluster: ClusterId,

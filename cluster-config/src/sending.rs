@@ -165,7 +165,7 @@ impl NodeConfig {
 
 /// The outbound routes of a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Exits {
+pub struct OutboundRoutes {
     /// The addresses of all nodes that send by MX.
     pub senders: Vec<Sender>,
     /// Whether some mail is sent through a smarthost, whose addresses are unknown.
@@ -177,8 +177,8 @@ pub struct Exits {
 impl ClusterConfig {
     /// `None` if no mail leaves.
     #[must_use]
-    pub fn exits(&self) -> Option<Exits> {
-        Some(Exits {
+    pub fn exits(&self) -> Option<OutboundRoutes> {
+        Some(OutboundRoutes {
             has_smarthost: !self.outbound.as_ref()?.smarthosts.is_empty(),
             senders: self.nodes.iter().flat_map(NodeConfig::senders).collect(),
             signatures: self.signatures(),
@@ -197,7 +197,7 @@ impl ClusterConfig {
     }
 }
 
-impl Exits {
+impl OutboundRoutes {
     /// The SPF record of a mail domain, as far as the senders are concerned. `None` without any.
     #[must_use]
     pub fn spf(&self) -> Option<String> {
@@ -215,7 +215,7 @@ impl Exits {
 impl Sender {
     /// Returns the problem, if any, given the names in the PTR records of its address.
     #[must_use]
-    pub fn ptr_flaw(&self, names: &[String]) -> Option<String> {
+    pub fn ptr_problem(&self, names: &[String]) -> Option<String> {
         let Self { public, helo, .. } = self;
         match names {
             [] => Some(format!("{public} has no PTR record, and needs one that names {helo}")),
@@ -226,7 +226,7 @@ impl Sender {
 
     /// Returns the problem, if any, given the addresses of its HELO name.
     #[must_use]
-    pub fn helo_flaw(&self, addresses: &[IpAddr]) -> Option<String> {
+    pub fn helo_problem(&self, addresses: &[IpAddr]) -> Option<String> {
         let Self { public, helo, .. } = self;
         let kind = if public.is_ipv4() { "A" } else { "AAAA" };
         (!addresses.contains(public)).then(|| format!("{helo} has no {kind} record for {public}"))

@@ -211,8 +211,8 @@ mod tests {
     fn what_would_need_a_guess_is_refused_with_the_cause() {
         for (bytes, cause) in [
             (&b"a\nJ\xfcrgen\n"[..], "line 2 is not in UTF-8"),
-            (b"\xff\xfe\0\0a\0\0\0", "no text in UTF-8 or UTF-16"),
-            (b"PK\x03\x04\0\xff", "no text in UTF-8 or UTF-16"),
+            (b"\xff\xfe\0\0a\0\0\0", "not UTF-8 or UTF-16 text"),
+            (b"PK\x03\x04\0\xff", "not UTF-8 or UTF-16 text"),
             (b"{\\rtf1 a}", "rich text"),
         ] {
             let error = read(bytes).unwrap_err().to_string();

@@ -277,7 +277,10 @@ fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeCon
             format!("{number} replicas need {number} shelves, there are {shelves}"),
             "add shelves, or choose 1 for a cluster that need not survive anything".to_owned(),
         ),
-        _ => (format!("{number} replicas are not supported"), "choose 1 or 3".to_owned()),
+        _ => (
+            format!("{number} replicas are not supported"),
+            "choose 1 or 3".to_owned(),
+        ),
     };
     report.add(Some(wanted.span()), key, what, advice);
     most

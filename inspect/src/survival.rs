@@ -27,7 +27,7 @@ pub struct Voter {
 }
 
 /// A shelf, as node name and shelf name.
-type Place<'a> = (&'a str, &'a str);
+type ShelfName<'a> = (&'a str, &'a str);
 
 /// The survivable failures, either for service or for mail.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -88,16 +88,16 @@ impl Survived {
         }
         let voters = || groups.iter().map(|(_, voters)| voters);
         let live = voters().flatten().filter(|voter| voter.is_live);
-        let shelves: BTreeSet<Place> = live.map(|voter| (voter.node.as_str(), voter.shelf.as_str())).collect();
+        let shelves: BTreeSet<ShelfName> = live.map(|voter| (voter.node.as_str(), voter.shelf.as_str())).collect();
         let nodes: BTreeSet<&str> = shelves.iter().map(|(node, _)| *node).collect();
-        let survives = |is_lost: &dyn Fn(Place) -> bool| voters().all(|voters| keeps_majority(voters, is_lost));
+        let survives = |is_lost: &dyn Fn(ShelfName) -> bool| voters().all(|voters| keeps_majority(voters, is_lost));
         let (good_nodes, bad_nodes): (Vec<&str>, Vec<&str>) =
             nodes.iter().partition(|lost| survives(&|(node, _)| node == **lost));
-        let (good_shelves, bad_shelves): (Vec<Place>, Vec<Place>) =
+        let (good_shelves, bad_shelves): (Vec<ShelfName>, Vec<ShelfName>) =
             shelves.iter().partition(|lost| survives(&|shelf| shelf == **lost));
-        let named = |places: Vec<Place>| places.iter().map(|(node, shelf)| format!("{node}/{shelf}")).collect();
+        let named = |places: Vec<ShelfName>| places.iter().map(|(node, shelf)| format!("{node}/{shelf}")).collect();
         let owned = |names: Vec<&str>| names.into_iter().map(str::to_owned).collect();
-        let any = |part_of: fn(&Voter) -> Place| voters().map(|voters| any_lost(voters, part_of)).min();
+        let any = |part_of: fn(&Voter) -> ShelfName| voters().map(|voters| any_lost(voters, part_of)).min();
         Self {
             without_majority,
             nodes_any: any(|voter| (&voter.node, "")).unwrap_or(0),
@@ -157,8 +157,8 @@ fn in_words(number: usize) -> String {
 
 /// How many arbitrary nodes or shelves this group can lose and keep its majority. The worst case loses those with the most voters
 /// first.
-fn any_lost(voters: &[Voter], place_of: fn(&Voter) -> Place) -> usize {
-    let mut at: BTreeMap<Place, usize> = BTreeMap::new();
+fn any_lost(voters: &[Voter], place_of: fn(&Voter) -> ShelfName) -> usize {
+    let mut at: BTreeMap<ShelfName, usize> = BTreeMap::new();
     for voter in voters.iter().filter(|voter| voter.is_live) {
         *at.entry(place_of(voter)).or_default() += 1;
     }
@@ -176,7 +176,7 @@ fn any_lost(voters: &[Voter], place_of: fn(&Voter) -> Place) -> usize {
     lost
 }
 
-fn keeps_majority(voters: &[Voter], is_lost: &dyn Fn(Place) -> bool) -> bool {
+fn keeps_majority(voters: &[Voter], is_lost: &dyn Fn(ShelfName) -> bool) -> bool {
     let left = voters
         .iter()
         .filter(|voter| voter.is_live && !is_lost((&voter.node, &voter.shelf)));

@@ -75,7 +75,7 @@ static ALLOCATOR: Jemalloc = Jemalloc;
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     if arguments.limits || arguments.man {
-        return told(if arguments.man { man() } else { limits() });
+        return print_output(if arguments.man { man() } else { limits() });
     }
     let for_journal = is_read_by_journal();
     trace(arguments.json_log, for_journal);
@@ -110,7 +110,7 @@ fn man() -> io::Result<Vec<u8>> {
     Ok(page)
 }
 
-fn told(text: io::Result<Vec<u8>>) -> ExitCode {
+fn print_output(text: io::Result<Vec<u8>>) -> ExitCode {
     let mut out = io::stdout().lock();
     match text.and_then(|text| out.write_all(&text)).and_then(|()| out.flush()) {
         Ok(()) => ExitCode::SUCCESS,

@@ -37,12 +37,12 @@ pub(crate) struct Metrics {
 }
 
 #[derive(Clone)]
-struct Shown {
+struct MetricsState {
     handle: PrometheusHandle,
     status: Arc<NodeStatus>,
 }
 
-impl Worker for Shown {
+impl Worker for MetricsState {
     const NAME: &'static str = "gauges";
 
     async fn work(&self) {
@@ -71,10 +71,7 @@ impl Metrics {
             "holdfast_proxy_headers_refused_total",
             "connections of balancers without a PROXY header of version 2"
         );
-        describe_counter!(
-            "holdfast_accept_errors_total",
-            "connections that failed in accept"
-        );
+        describe_counter!("holdfast_accept_errors_total", "connections that failed in accept");
         describe_counter!(
             "holdfast_no_space_total",
             "changes refused because most shelves of their group are full"
@@ -204,7 +201,7 @@ impl Metrics {
     /// The worker that keeps the gauges up to date.
     pub(crate) fn gauges(&self, status: Arc<NodeStatus>) -> impl Worker + use<> {
         let handle = self.handle.clone();
-        Shown { handle, status }
+        MetricsState { handle, status }
     }
 
     /// Serves one port until the node stops.
@@ -213,7 +210,7 @@ impl Metrics {
         let router = Router::new()
             .route("/metrics", get(all))
             .route("/healthz", get(health))
-            .with_state(Shown { handle, status });
+            .with_state(MetricsState { handle, status });
         while let Some((stream, peer)) = acceptor.next().await {
             let (Some(ticket), Stream::Tcp(stream)) = (admission.admit(peer), stream) else {
                 continue;
@@ -327,7 +324,7 @@ fn describe_limits() {
     }
 }
 
-async fn all(State(shown): State<Shown>) -> impl IntoResponse {
+async fn all(State(shown): State<MetricsState>) -> impl IntoResponse {
     show(&shown.status);
     let kept: Vec<String> = shown
         .status
@@ -347,7 +344,7 @@ async fn all(State(shown): State<Shown>) -> impl IntoResponse {
     ([(header::CONTENT_TYPE, FORMAT)], text)
 }
 
-async fn health(State(shown): State<Shown>) -> impl IntoResponse {
+async fn health(State(shown): State<MetricsState>) -> impl IntoResponse {
     match shown.status.local.ailment() {
         None => (StatusCode::OK, "ok\n".to_owned()),
         Some(ailment) => (StatusCode::SERVICE_UNAVAILABLE, format!("{ailment}\n")),

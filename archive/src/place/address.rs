@@ -61,8 +61,14 @@ impl FromStr for Address {
     type Err = InvalidAddress;
 
     fn from_str(text: &str) -> Result<Self, InvalidAddress> {
-        require(text.len() <= PLACE_ADDRESS_BYTES_MAX, "the address of the place is too long")?;
-        require(!text.contains(char::is_control), "the address of a place must not contain control characters")?;
+        require(
+            text.len() <= PLACE_ADDRESS_BYTES_MAX,
+            "the address of the place is too long",
+        )?;
+        require(
+            !text.contains(char::is_control),
+            "the address of a place must not contain control characters",
+        )?;
         if text.starts_with('/') {
             return Ok(Self::Dir(Path::new(text).components().collect()));
         }
@@ -97,7 +103,10 @@ impl SshAddress {
         let Some((login, port)) = split_login(authority) else {
             return Self::new(authority, None, dir);
         };
-        require(!port.contains('@'), "the address must not contain a password: SSH uses a key")?;
+        require(
+            !port.contains('@'),
+            "the address must not contain a password: SSH uses a key",
+        )?;
         let port = port.parse().ok().filter(|port| *port > 0);
         require(port.is_some(), "a port is a number from 1 to 65535")?;
         Self::new(login, port, dir)

@@ -19,7 +19,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use tokio::sync::Semaphore;
 
-use super::pulse::Pulse;
+use super::pulse::IdleTimer;
 use super::{LABELS, Listing, Place, PlaceError, PlaceErrorKind, Stored, Verb};
 use crate::limits::{
     ARCHIVE_FILE_BYTES_MAX, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, PLACE_CALLS_AT_ONCE,
@@ -40,7 +40,7 @@ struct Root {
     path: PathBuf,
     threads: Arc<Semaphore>,
     /// Signals progress when a thread becomes free.
-    turns: Pulse,
+    turns: IdleTimer,
     /// Folders whose directory entries are synced.
     durable: Mutex<BTreeSet<PathBuf>>,
 }
@@ -55,7 +55,7 @@ impl Dir {
             Arc::new(Root {
                 path: path.clone(),
                 threads: Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)),
-                turns: Pulse::new(),
+                turns: IdleTimer::new(),
                 durable: Mutex::default(),
             })
         });
@@ -66,10 +66,10 @@ impl Dir {
     async fn run<T: Send + 'static>(
         &self,
         (verb, name): (Verb, &str),
-        work: impl FnOnce(&Root, &Path, &Pulse) -> io::Result<T> + Send + 'static,
+        work: impl FnOnce(&Root, &Path, &IdleTimer) -> io::Result<T> + Send + 'static,
     ) -> Result<T, PlaceError> {
         verb.expect_name(name)?;
-        let (root, path, pulse) = (self.0.clone(), self.0.path.join(name), Pulse::new());
+        let (root, path, pulse) = (self.0.clone(), self.0.path.join(name), IdleTimer::new());
         let done = async {
             let turn = root.threads.clone().acquire_owned();
             let turn = root.turns.watch(DIRECTORY_SILENT_MAX, turn).await?;
@@ -126,7 +126,7 @@ impl Root {
     fn walk(
         &self,
         folder: &Path,
-        pulse: &Pulse,
+        pulse: &IdleTimer,
         mut visit: impl FnMut(&DirEntry, String) -> io::Result<()>,
     ) -> io::Result<()> {
         let entries = match fs::read_dir(folder) {

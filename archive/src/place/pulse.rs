@@ -9,9 +9,9 @@ use crate::limits::PLACE_CALL_WITHIN;
 
 /// The time of the last progress. Clones share it.
 #[derive(Clone, Debug)]
-pub(super) struct Pulse(Arc<Mutex<Instant>>);
+pub(super) struct IdleTimer(Arc<Mutex<Instant>>);
 
-impl Pulse {
+impl IdleTimer {
     pub(super) fn new() -> Self {
         Self(Arc::new(Mutex::new(Instant::now())))
     }

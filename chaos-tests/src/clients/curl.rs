@@ -2,7 +2,7 @@
 
 use std::process::{Command, Output};
 
-use super::{Answer, Errand, PASSWORD, Place, Protocol, Sender, Submitter, address, run, text};
+use super::{Answer, OutgoingMessage, PASSWORD, Place, Protocol, Sender, Submitter, address, run, text};
 
 /// curl: SMTP with STARTTLS, IMAP and POP3 over TLS.
 #[derive(Debug)]
@@ -16,9 +16,9 @@ impl Sender for Curl {
         "curl"
     }
 
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[Errand]) -> Vec<Answer> {
+    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer> {
         assert_eq!(protocol, Protocol::Smtp, "curl does not speak LMTP");
-        let deliver = |errand: &Errand| {
+        let deliver = |errand: &OutgoingMessage| {
             let mut curl = curl(to);
             curl.arg("--ssl-reqd")
                 .arg(format!("smtp://localhost:{}/curl.example", to.port(25)))
@@ -55,8 +55,8 @@ impl Submitter for Curl {
 impl Curl {
     /// Puts messages into INBOX over IMAP.
     #[must_use]
-    pub fn append(to: &Place, errands: &[Errand]) -> Vec<Answer> {
-        let append = |errand: &Errand| {
+    pub fn append(to: &Place, errands: &[OutgoingMessage]) -> Vec<Answer> {
+        let append = |errand: &OutgoingMessage| {
             let mut curl = curl(to);
             curl.arg(format!("imaps://localhost:{}/INBOX", to.port(993)))
                 .args(["--user", &credentials(errand.account)])
@@ -119,7 +119,7 @@ fn retrieve(curl: &mut Command) -> Vec<u8> {
     output.stdout
 }
 
-fn answer(errand: &Errand, curl: &mut Command) -> Answer {
+fn answer(errand: &OutgoingMessage, curl: &mut Command) -> Answer {
     let output = run(curl);
     let is_accepted = output.status.success();
     let is_refused = output.status.code().is_some_and(|code| REFUSED.contains(&code));

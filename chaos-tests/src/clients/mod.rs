@@ -32,7 +32,7 @@ const PASSWORD: &str = "demo";
 
 /// One message to send to one account.
 #[derive(Clone, Debug)]
-pub struct Errand {
+pub struct OutgoingMessage {
     /// Appears in the sender's address, which identifies the message later.
     pub id: usize,
     /// Number of the account.
@@ -47,7 +47,7 @@ pub fn address(account: u32) -> String {
     format!("user{account}@demo.test")
 }
 
-impl Errand {
+impl OutgoingMessage {
     /// The sender's address, one for each message.
     #[must_use]
     pub fn sender(&self) -> String {
@@ -59,10 +59,10 @@ impl Errand {
     }
 }
 
-/// The outcome of an [`Errand`].
+/// The outcome of an [`OutgoingMessage`].
 #[derive(Clone, Debug)]
 pub struct Answer {
-    /// The id of the [`Errand`].
+    /// The id of the [`OutgoingMessage`].
     pub id: usize,
     /// Whether the server accepted the message.
     pub is_accepted: bool,
@@ -76,7 +76,7 @@ pub trait Sender: Sync {
     fn name(&self) -> &'static str;
 
     /// Sends over SMTP (port 25) or LMTP (port 24).
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[Errand]) -> Vec<Answer>;
+    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer>;
 }
 
 /// A program that authenticates and submits mail, configured with only the server, the address and the password.

@@ -7,7 +7,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::{Value, json};
 
-use super::{Answer, Errand, PASSWORD, Place, Protocol, Sender, Submitter, address, run, text};
+use super::{Answer, OutgoingMessage, PASSWORD, Place, Protocol, Sender, Submitter, address, run, text};
 
 /// Python, which sends many messages on one connection.
 #[derive(Debug)]
@@ -35,7 +35,7 @@ impl Sender for Python {
         "smtplib"
     }
 
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[Errand]) -> Vec<Answer> {
+    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer> {
         let name = match protocol {
             Protocol::Smtp => "smtp",
             Protocol::Lmtp => "lmtp",
@@ -65,7 +65,7 @@ impl Submitter for Python {
 impl Python {
     /// Puts messages into INBOX over IMAP.
     #[must_use]
-    pub fn append(to: &Place, errands: &[Errand]) -> Vec<Answer> {
+    pub fn append(to: &Place, errands: &[OutgoingMessage]) -> Vec<Answer> {
         let arguments = [to.port(993), to.ca.display().to_string(), PASSWORD.to_owned()];
         let answer = |line: &Value| {
             let status = string(&line["status"]);
@@ -186,10 +186,10 @@ fn send(
     name: &str,
     arguments: &[String],
     to: &Place,
-    errands: &[Errand],
+    errands: &[OutgoingMessage],
     answer: impl Fn(&Value) -> (bool, String),
 ) -> Vec<Answer> {
-    let line = |errand: &Errand| {
+    let line = |errand: &OutgoingMessage| {
         let (from, to) = (errand.sender(), errand.recipient());
         json!({"id": errand.id, "from": from, "to": to, "file": errand.file})
     };

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::{Command, Output};
 
-use super::{Answer, Errand, PASSWORD, Place, Protocol, Sender, Submitter, address, read, run, text};
+use super::{Answer, OutgoingMessage, PASSWORD, Place, Protocol, Sender, Submitter, address, read, run, text};
 use crate::mail::{as_smtp_carries, dot_stuffed};
 
 /// swaks: SMTP with STARTTLS, and LMTP.
@@ -18,7 +18,7 @@ impl Sender for Swaks {
         "swaks"
     }
 
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[Errand]) -> Vec<Answer> {
+    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer> {
         errands.iter().map(|errand| deliver(to, protocol, errand)).collect()
     }
 }
@@ -38,7 +38,7 @@ impl Submitter for Swaks {
     }
 }
 
-fn deliver(to: &Place, protocol: Protocol, errand: &Errand) -> Answer {
+fn deliver(to: &Place, protocol: Protocol, errand: &OutgoingMessage) -> Answer {
     // When set to leave the message unchanged, swaks needs it dot-stuffed and with the terminating dot.
     let mut data = dot_stuffed(&as_smtp_carries(&read(&errand.file)));
     data.push(b'.');

@@ -19,7 +19,7 @@ use nix::fcntl::FallocateFlags;
 use super::listing::Entry;
 use super::names::Names;
 use super::unsynced::{Loss, Lost, Sync, Unsynced};
-use super::unsynced_names::{Change, Grave, UnsyncedNames};
+use super::unsynced_names::{Change, UnlinkedFile, UnsyncedNames};
 
 /// An open file, or a directory that is being listed.
 #[derive(Clone)]
@@ -214,12 +214,12 @@ impl Disk {
     }
 
     /// Moves a file aside until its removal is durable.
-    fn bury(&mut self, path: &Path) -> io::Result<Grave> {
+    fn bury(&mut self, path: &Path) -> io::Result<UnlinkedFile> {
         self.last_grave += 1;
         let at = self.graves.join(self.last_grave.to_string());
         fs::rename(self.root.join(path), &at)?;
         let number = self.names.number(path);
-        Ok(Grave { at, number })
+        Ok(UnlinkedFile { at, number })
     }
 
     /// A file that still has another name, or is open, may have changes that are not durable.

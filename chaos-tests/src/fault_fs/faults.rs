@@ -32,9 +32,9 @@ pub(super) struct Faults {
 
 /// The decision on a call.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Ruling {
+pub(super) enum Decision {
     /// The call is performed, possibly with corruption.
-    Done(Twist),
+    Done(Corruption),
     Fails(Errno),
     /// The call waits until the given time, or until the fault is ended.
     Waits(Wait),
@@ -42,7 +42,7 @@ pub(super) enum Ruling {
 
 /// The corruption to apply to a call.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Twist {
+pub(super) struct Corruption {
     /// Selects the bit to flip.
     pub(super) flip: Option<u64>,
     pub(super) is_short: bool,
@@ -92,23 +92,23 @@ impl Faults {
     }
 
     /// Decides on a call that has already waited for the faults in `waited`.
-    pub(super) fn judge(&mut self, subject: &Subject, now: Instant, waited: &[FaultId]) -> Ruling {
+    pub(super) fn judge(&mut self, subject: &Subject, now: Instant, waited: &[FaultId]) -> Decision {
         if let Some(ruling) = self.trace.as_mut().and_then(|trace| trace.judge(subject)) {
             return ruling;
         }
         let Self { seed, rng, active, .. } = self;
         let mut waits = active.iter().filter(|active| !waited.contains(&active.id));
         if let Some(wait) = waits.find_map(|active| active.wait(subject, now)) {
-            return Ruling::Waits(wait);
+            return Decision::Waits(wait);
         }
         if let Some(errno) = active.iter().find_map(|active| active.errno(subject, now, *seed)) {
-            return Ruling::Fails(errno);
+            return Decision::Fails(errno);
         }
-        let mut twist = Twist::default();
+        let mut twist = Corruption::default();
         for active in active {
             active.fault.twist(subject, rng, &mut twist);
         }
-        Ruling::Done(twist)
+        Decision::Done(twist)
     }
 }
 
@@ -151,7 +151,7 @@ impl Active {
 }
 
 impl Fault {
-    fn twist(self, subject: &Subject, rng: &mut StdRng, twist: &mut Twist) {
+    fn twist(self, subject: &Subject, rng: &mut StdRng, twist: &mut Corruption) {
         match (self, subject.call) {
             (Self::FlippedReads { files, one_in }, Call::Read)
             | (Self::FlippedWrites { files, one_in }, Call::Write)
@@ -195,7 +195,7 @@ mod tests {
         Subject::new(call, PathBuf::from(path))
     }
 
-    fn judged(fault: Fault, after: Duration, call: Call, path: &str) -> Ruling {
+    fn judged(fault: Fault, after: Duration, call: Call, path: &str) -> Decision {
         let (mut faults, begin) = (Faults::new(1), Instant::now());
         faults.inject(fault, begin);
         faults.judge(&subject(call, path), begin + after, &[])
@@ -212,7 +212,7 @@ mod tests {
         };
         for (seconds, is_up) in [(0, true), (1, false), (2, false), (3, true), (4, false)] {
             let ruling = judged(flapping, SECOND * seconds, Call::Read, "x");
-            assert_eq!(ruling != Ruling::Fails(Errno::EIO), is_up, "{seconds} s");
+            assert_eq!(ruling != Decision::Fails(Errno::EIO), is_up, "{seconds} s");
         }
     }
 
@@ -222,7 +222,7 @@ mod tests {
             calls: Calls::Syncs,
             lasting,
         };
-        let waits = |fault, after, call| matches!(judged(fault, after, call, "x"), Ruling::Waits(_));
+        let waits = |fault, after, call| matches!(judged(fault, after, call, "x"), Decision::Waits(_));
         assert!(waits(hang(None), SECOND * 999, Call::Sync) && !waits(hang(None), SECOND, Call::Write));
         assert!(waits(hang(Some(SECOND)), SECOND / 2, Call::Sync) && !waits(hang(Some(SECOND)), SECOND, Call::Sync));
     }
@@ -237,8 +237,8 @@ mod tests {
             fault: id,
             until: Some(now + SECOND),
         };
-        assert_eq!(faults.judge(&read, now, &[]), Ruling::Waits(wait));
-        assert_eq!(faults.judge(&read, now, &[id]), Ruling::Done(Twist::default()));
+        assert_eq!(faults.judge(&read, now, &[]), Decision::Waits(wait));
+        assert_eq!(faults.judge(&read, now, &[id]), Decision::Done(Corruption::default()));
     }
 
     #[test]
@@ -246,7 +246,7 @@ mod tests {
         let missing = Fault::Missing { one_in: 2 };
         let hidden = || -> Vec<bool> {
             let judge = |n: u32| judged(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
-            (0..40).map(|n| judge(n) == Ruling::Fails(Errno::ENOENT)).collect()
+            (0..40).map(|n| judge(n) == Decision::Fails(Errno::ENOENT)).collect()
         };
         assert_eq!(hidden(), hidden());
         assert!(hidden().contains(&true) && hidden().contains(&false));
@@ -259,7 +259,7 @@ mod tests {
         faults.inject(Fault::FlippedReads { files, one_in: 4 }, now);
         let mut flips = |path: &str, call: Call| {
             let judge =
-                |_: &u32| matches!(faults.judge(&subject(call, path), now, &[]), Ruling::Done(t) if t.flip.is_some());
+                |_: &u32| matches!(faults.judge(&subject(call, path), now, &[]), Decision::Done(t) if t.flip.is_some());
             (0..400).filter(judge).count()
         };
         assert!((50..150).contains(&flips("1.sst", Call::Read)));

@@ -7,7 +7,7 @@ use nix::errno::Errno;
 
 use super::call::{Call, Subject};
 use super::fault::Listing;
-use super::faults::{Ruling, Twist};
+use super::faults::{Corruption, Decision};
 
 /// Identifies one call of a program, regardless of how its threads interleave.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,9 +49,9 @@ pub(super) struct Trace {
 
 impl Trace {
     /// Records a call. Returns a ruling if the fault applies to it.
-    pub(super) fn judge(&mut self, subject: &Subject) -> Option<Ruling> {
+    pub(super) fn judge(&mut self, subject: &Subject) -> Option<Decision> {
         if self.has_struck && matches!(self.fault, Some((_, Wrong::PowerCut))) {
-            return Some(Ruling::Fails(Errno::EIO));
+            return Some(Decision::Fails(Errno::EIO));
         }
         // Only the first page of a listing reads the directory.
         if subject.call == Call::List && subject.range.as_ref().is_none_or(|range| range.start > 0) {
@@ -71,14 +71,14 @@ impl Trace {
             return None;
         }
         self.has_struck = true;
-        let mut twist = Twist::default();
+        let mut twist = Corruption::default();
         match *wrong {
             Wrong::Bit(bit) => twist.flip = Some(bit),
             Wrong::Zeros => twist.is_zeroed = true,
             Wrong::End => twist.is_empty = true,
             Wrong::Listing(listing) => twist.listing = Some((listing, earlier as u64)),
-            Wrong::Error | Wrong::PowerCut => return Some(Ruling::Fails(Errno::EIO)),
+            Wrong::Error | Wrong::PowerCut => return Some(Decision::Fails(Errno::EIO)),
         }
-        Some(Ruling::Done(twist))
+        Some(Decision::Done(twist))
     }
 }

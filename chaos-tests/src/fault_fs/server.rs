@@ -24,7 +24,7 @@ use super::call::{Call, Subject};
 use super::counts::Counts;
 use super::disk::{Disk, Open, Settings};
 use super::fault::Links;
-use super::faults::{Faults, Ruling, Twist, Wait};
+use super::faults::{Corruption, Decision, Faults, Wait};
 use super::limits::NAME_BYTES_MAX;
 use super::listing::damaged;
 
@@ -75,20 +75,20 @@ impl Shared {
         changed
     }
 
-    fn judge(&self, subject: &Subject) -> Ruling {
+    fn judge(&self, subject: &Subject) -> Decision {
         let mut gate = self.gate.lock().expect("nobody panics with it");
         gate.faults.judge(subject, Instant::now(), &[])
     }
 
     /// Waits until a call may be done or fails.
-    fn wait(&self, subject: &Subject, first: Wait) -> Result<Twist, Errno> {
+    fn wait(&self, subject: &Subject, first: Wait) -> Result<Corruption, Errno> {
         self.steer(|gate| gate.waiting += 1);
         let outcome = self.wait_over_and_over(subject, first);
         self.steer(|gate| gate.waiting -= 1);
         outcome
     }
 
-    fn wait_over_and_over(&self, subject: &Subject, first: Wait) -> Result<Twist, Errno> {
+    fn wait_over_and_over(&self, subject: &Subject, first: Wait) -> Result<Corruption, Errno> {
         let mut gate = self.gate.lock().expect("nobody panics with it");
         let let_go = gate.let_go;
         let (mut waited, mut wait) = (Vec::new(), first);
@@ -107,9 +107,9 @@ impl Shared {
             }
             waited.push(wait.fault);
             match gate.faults.judge(subject, Instant::now(), &waited) {
-                Ruling::Done(twist) => return Ok(twist),
-                Ruling::Fails(errno) => return Err(errno),
-                Ruling::Waits(next) => wait = next,
+                Decision::Done(twist) => return Ok(twist),
+                Decision::Fails(errno) => return Err(errno),
+                Decision::Waits(next) => wait = next,
             }
         }
     }
@@ -134,16 +134,16 @@ impl Server {
         request: &Request,
         subject: Subject,
         reply: R,
-        work: impl FnOnce(&Shared, &Twist) -> io::Result<R::Value> + Send + 'static,
+        work: impl FnOnce(&Shared, &Corruption) -> io::Result<R::Value> + Send + 'static,
     ) {
         let shared = &self.0;
         match shared.judge(&subject) {
-            Ruling::Done(twist) => shared.answer(&subject, work(shared, &twist), reply),
-            Ruling::Fails(errno) => shared.answer(&subject, Err(errno.into()), reply),
-            Ruling::Waits(_) if is_own(request.pid()) => {
+            Decision::Done(twist) => shared.answer(&subject, work(shared, &twist), reply),
+            Decision::Fails(errno) => shared.answer(&subject, Err(errno.into()), reply),
+            Decision::Waits(_) if is_own(request.pid()) => {
                 shared.answer(&subject, Err(Errno::EDEADLK.into()), reply);
             }
-            Ruling::Waits(wait) => {
+            Decision::Waits(wait) => {
                 let shared = shared.clone();
                 thread::spawn(move || {
                     let twist = shared.wait(&subject, wait).map_err(io::Error::from);

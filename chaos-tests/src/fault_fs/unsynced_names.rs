@@ -20,7 +20,7 @@ pub(super) enum Change {
     },
     Removed {
         path: PathBuf,
-        grave: Grave,
+        grave: UnlinkedFile,
     },
     RemovedDirectory {
         path: PathBuf,
@@ -28,12 +28,12 @@ pub(super) enum Change {
     Renamed {
         from: PathBuf,
         to: PathBuf,
-        grave: Option<Grave>,
+        grave: Option<UnlinkedFile>,
     },
 }
 
 /// An unlinked file that was set aside.
-pub(super) struct Grave {
+pub(super) struct UnlinkedFile {
     pub(super) at: PathBuf,
     pub(super) number: u64,
 }

@@ -27,7 +27,7 @@ pub(super) enum Habit {
 }
 
 /// Workload settings shared by all clients of a run.
-pub(super) struct Taste {
+pub(super) struct WorkloadMix {
     /// The mailbox that they use most.
     pub(super) favourite: &'static str,
     /// One command in so many is CREATE, DELETE or RENAME.
@@ -42,7 +42,7 @@ pub(super) struct Taste {
 /// The random choices of one client.
 pub(super) struct Choice<'a> {
     pub(super) rng: StdRng,
-    pub(super) taste: &'a Taste,
+    pub(super) taste: &'a WorkloadMix,
 }
 
 impl Choice<'_> {

@@ -14,7 +14,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
-use super::choice::{Choice, Habit, Taste};
+use super::choice::{Choice, Habit, WorkloadMix};
 use super::command::{Cache, Command, Dialect, Flags, Items, Set};
 use super::completion::PUSHED_WITHIN;
 use super::connection::{Connection, needed};
@@ -56,7 +56,7 @@ pub(super) struct Run<'a, S> {
     seed: u64,
     user: String,
     lie: Option<Lie>,
-    taste: Taste,
+    taste: WorkloadMix,
     history: RefCell<History>,
 }
 
@@ -69,7 +69,7 @@ impl<'a, S: Servers> Run<'a, S> {
             seed,
             user,
             lie,
-            taste: Taste {
+            taste: WorkloadMix {
                 favourite: if rng.random_ratio(2, 3) { "INBOX" } else { "m1" },
                 names_one_in: [5, 15, 50][rng.random_range(0..3)],
                 flag_kinds: [2, 2, Flags::NAMES.len()][rng.random_range(0..3)],

@@ -124,7 +124,7 @@ impl Simulator {
             run.prepare().await;
             match is_calm {
                 true => run.play().await,
-                false => drop(join(run.play(), cluster.rage(&run, seed)).await),
+                false => drop(join(run.play(), cluster.inject_faults(&run, seed)).await),
             }
             cluster.set_failing_calls(false);
             run.audit().await;
@@ -248,7 +248,7 @@ impl Cluster<'_> {
     }
 
     /// Injects faults while the clients run, and heals everything after each fault.
-    async fn rage(&self, run: &Run<'_, Self>, seed: u64) {
+    async fn inject_faults(&self, run: &Run<'_, Self>, seed: u64) {
         let mut rng = StdRng::seed_from_u64(!seed);
         self.set_failing_calls(true);
         for _ in 0..STRIKES {

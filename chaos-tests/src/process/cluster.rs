@@ -272,7 +272,7 @@ impl Cluster {
     ///
     /// # Panics
     /// When a node does not run.
-    pub fn burn_down(&mut self, nodes: u16, shelves: u16) -> PathBuf {
+    pub fn destroy_all_nodes(&mut self, nodes: u16, shelves: u16) -> PathBuf {
         assert!(nodes <= self.shape.nodes, "there are no ports for more nodes");
         self.kill_all(&Vec::from_iter(self.nodes()));
         self.stop();

@@ -22,7 +22,7 @@ const SEEN_TO: Duration = Duration::from_secs(3);
 ///
 /// # Errors
 /// When a node with a wrong clock leads.
-pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
+pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let end = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
     while simulation::elapsed() < end {

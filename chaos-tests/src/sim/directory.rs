@@ -13,7 +13,8 @@ use directory::{
 use futures::FutureExt;
 use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use placement::{
-    Assignment, GroupPlan, Groups, Labels, ReplicaPlace, Spot, Stage, by_group, is_whole, vacancies, wanted_members,
+    Assignment, GroupPlan, Groups, Labels, ReplicaPlace, ShelfSite, Stage, by_group, is_whole, vacancies,
+    wanted_members,
 };
 use replication::testing::{MemoryGroups, MemoryReplica};
 
@@ -44,7 +45,7 @@ pub struct Directory {
 pub(super) struct Rows {
     pub(super) topology: Topology,
     pub(super) nodes: BTreeSet<NodeId>,
-    pub(super) spots: Vec<Spot>,
+    pub(super) spots: Vec<ShelfSite>,
     pub(super) replicas: Vec<Assignment>,
     pub(super) groups: Groups,
 }
@@ -55,7 +56,7 @@ impl Rows {
         let topology = at_once(directory.topology(Read::Fresh)).expect("it is in memory");
         let topology = topology.expect("it is founded");
         let shelves = topology.shelves.iter().filter(|info| info.id != NOWHERE.1.shelf);
-        let spots = Vec::from_iter(shelves.map(|info| Spot {
+        let spots = Vec::from_iter(shelves.map(|info| ShelfSite {
             node: info.record.node,
             shelf: info.id,
             labels: Labels::default(),

@@ -123,7 +123,7 @@ pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> b
             .max()
             .unwrap_or_default();
         let cluster = world.directory.levels.announce(machine.id, world.takes(machine), seen);
-        replicator.hear_of_level(&LevelMark::of(cluster));
+        replicator.record_level(&LevelMark::of(cluster));
     }
     let is_too_old = replicator.met_newer_level().now_or_never().is_some();
     if !is_too_old || world.old_ones_stay.load(Ordering::Relaxed) {

@@ -72,7 +72,7 @@ pub fn run_clocks(seed: u64) -> Result<Report, Violation> {
         let world = Arc::new(world::World::new(seed, Shape::THREE_NODES));
         world.start_all().await?;
         let load = client::start(&world);
-        let faults = clocks::rage(&world, FAULTS).await?;
+        let faults = clocks::inject_faults(&world, FAULTS).await?;
         load.stop().await;
         nemesis::heal(&world).await?;
         oracle::check_log_times(&world).await?;
@@ -128,7 +128,7 @@ pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
         levels::mix(&world);
         world.start_all().await?;
         let load = client::start_with_lulls(&world);
-        let faults = nemesis::rage(&world, FAULTS).await?;
+        let faults = nemesis::inject_faults(&world, FAULTS).await?;
         load.stop().await;
         if world.random(2) == 0 {
             levels::upgrade(&world);

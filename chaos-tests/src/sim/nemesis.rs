@@ -19,7 +19,7 @@ use super::{HEAL, WHOLE};
 ///
 /// # Errors
 /// When a node fails to restart from its disks.
-pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
+pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let end = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
     world.directory.let_intact_move(true);

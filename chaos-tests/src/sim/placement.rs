@@ -14,7 +14,7 @@ use placement::{
     local_steps, wanted_members, wanted_votes,
 };
 use replication::simulation::{self, SimTypes};
-use replication::{Health, Mending, ReplicaPlace, Replicator};
+use replication::{Health, MemberProgress, ReplicaPlace, Replicator};
 use shelf::{ReplicaState, Shelf, ShelfError};
 
 use super::directory::Directory;
@@ -164,7 +164,7 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
     }
     let is_current = async { world.directory.rows().groups.get(&group).is_some_and(|now| now == rows) };
     if let Some(wanted) = wanted_votes(rows, group) {
-        if let Ok(Mending::Voting(number, voters)) = replicator.change_votes(group, &wanted, is_current).await {
+        if let Ok(MemberProgress::Voting(number, voters)) = replicator.change_votes(group, &wanted, is_current).await {
             let step = SeatStep::End(number, voters);
             // Another leader may have applied this already.
             let _ = world.directory.change(ChangeSeats { group, step });
@@ -172,7 +172,7 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
         return;
     }
     let wanted = wanted_members(rows, group);
-    if let Ok(Mending::Done) = replicator.mend_members(group, &wanted, is_current).await {
+    if let Ok(MemberProgress::Done) = replicator.reconcile_members(group, &wanted, is_current).await {
         for row in rows
             .iter()
             .filter(|row| wanted.contains_key(&row.replica) && !row.is_on_new_seat())

@@ -447,7 +447,7 @@ impl World {
             }
         }
         replicator.watch_peers();
-        replicator.tend_logs(LOG_KEEP_BYTES);
+        replicator.start_log_retention(LOG_KEEP_BYTES);
         replicator.found().await.map_err(Violation::DoesNotStart)?;
         *lock(&machine.running) = Some(Running { replicator, shelves });
         Ok(())

@@ -141,7 +141,7 @@ fn assert_damage_is_repaired_or_named(cluster: &mut Cluster, dir: &Path) {
     fs::write(&log, "no folder").expect("it is written");
     deliver(cluster, "three");
     wait_for(cluster, 3, |groups| groups[1]["error"].is_object());
-    let key = cluster.burn_down(1, 1).join("admin/backup.key");
+    let key = cluster.destroy_all_nodes(1, 1).join("admin/backup.key");
     fs::remove_file(&log).expect("it goes");
     fs::rename(&aside, &log).expect("it moves back");
     let checked = ends_with(cluster, 3, &["check", place])["faults"].to_string();

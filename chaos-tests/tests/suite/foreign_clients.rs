@@ -8,8 +8,8 @@ use std::path::Path;
 use std::thread;
 
 use chaos_tests::clients::{
-    Answer, Curl, Errand, Fetching, Fetchmail, Mbsync, Mutt, Place, Protocol, Python, Read, Sender, Submitter, Swaks,
-    address,
+    Answer, Curl, Fetching, Fetchmail, Mbsync, Mutt, OutgoingMessage, Place, Protocol, Python, Read, Sender, Submitter,
+    Swaks, address,
 };
 use chaos_tests::mail::{self, Ledger, Message, Refusal, as_delivered, as_pop3_sends, smtp_refusal};
 use chaos_tests::process::client::patiently;
@@ -64,7 +64,7 @@ struct Exchange {
     /// The number of messages that each program has sent.
     shares: BTreeMap<&'static str, usize>,
     /// The messages that SMTP rejected.
-    refused: Vec<Errand>,
+    refused: Vec<OutgoingMessage>,
     faults: Vec<String>,
 }
 
@@ -91,15 +91,15 @@ impl Exchange {
         }
     }
 
-    fn errand(&self, id: usize) -> Errand {
-        Errand {
+    fn errand(&self, id: usize) -> OutgoingMessage {
+        OutgoingMessage {
             id,
             account: 1 + u32::try_from(id).expect("few messages") % ACCOUNTS,
             file: self.dir.path().join(id.to_string()),
         }
     }
 
-    fn errands(&self, route: Route) -> impl Iterator<Item = Errand> {
+    fn errands(&self, route: Route) -> impl Iterator<Item = OutgoingMessage> {
         let ids = (0..self.messages.len()).filter(move |id| Route::of(*id) == route);
         ids.map(|id| self.errand(id))
     }
@@ -141,7 +141,7 @@ impl Exchange {
                 ],
             ),
         };
-        let mut shares: BTreeMap<&str, (&dyn Sender, Vec<Errand>)> = BTreeMap::new();
+        let mut shares: BTreeMap<&str, (&dyn Sender, Vec<OutgoingMessage>)> = BTreeMap::new();
         for errand in self.errands(route) {
             let program = match programs[turn(errand.id) % programs.len()] {
                 program if self.suits(program, &errand) => program,
@@ -164,7 +164,7 @@ impl Exchange {
     }
 
     /// Whether a program can send a message at all, in reasonable time.
-    fn suits(&self, program: &dyn Sender, errand: &Errand) -> bool {
+    fn suits(&self, program: &dyn Sender, errand: &OutgoingMessage) -> bool {
         let size = self.messages[errand.id].bytes.len();
         match program.name() {
             "swaks" => size < SWAKS_BYTES_MAX,

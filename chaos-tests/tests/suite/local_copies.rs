@@ -7,7 +7,7 @@ use std::process::{Child, Output};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use chaos_tests::clients::{Errand, Fetching, Fetchmail, Mbsync, Place, Protocol, Python, Sender, address};
+use chaos_tests::clients::{Fetching, Fetchmail, Mbsync, OutgoingMessage, Place, Protocol, Python, Sender, address};
 use chaos_tests::mail::{self, Ledger, as_delivered, lf, smtp_refusal};
 use chaos_tests::process::client::patiently;
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
@@ -479,9 +479,9 @@ mod maildrop {
                 let id = 2 * (first + at) + account as usize;
                 let file = scene.dir.path().join(id.to_string());
                 fs::write(&file, bytes).expect("a file can be written");
-                Errand { id, account, file }
+                OutgoingMessage { id, account, file }
             };
-            let errands: Vec<Errand> = messages.iter().enumerate().map(errand).collect();
+            let errands: Vec<OutgoingMessage> = messages.iter().enumerate().map(errand).collect();
             for (answer, (errand, bytes)) in Python
                 .deliver(&place, Protocol::Lmtp, &errands)
                 .iter()

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use chaos_tests::fault_fs::{Calls, Fault, FileKind, Files, LinkError, Listing, Loss, Mount, may_mount};
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
 use shelf::{
-    LogEntry, Next, Opened, ReplicaStore, Scrubbed, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, Trial,
+    LogEntry, Next, Opened, ReplicaStore, ScrubStep, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, Trial,
     piece,
 };
 
@@ -196,7 +196,7 @@ fn judge(config: &ShelfConfig, pool: &SharedPool) {
 fn read_all(shelf: &Shelf) -> Result<u64, ShelfError> {
     let mut scrub = shelf.scrub(u64::MAX)?;
     loop {
-        if let Scrubbed::Whole(report) = scrub.step()? {
+        if let ScrubStep::Whole(report) = scrub.step()? {
             return Ok(report.damaged);
         }
     }

@@ -185,7 +185,7 @@ fn a_lost_pack_costs_a_new_cluster_only_its_messages_and_a_check_names_them() {
     let dir = cluster.dir().with_file_name("archive");
     let place = dir.to_str().unwrap();
     assert_eq!(cluster.told(&["backup", "run", "--to", place])["is_complete"], true);
-    let key = cluster.burn_down(1, 1).join("admin/backup.key");
+    let key = cluster.destroy_all_nodes(1, 1).join("admin/backup.key");
     let restore = ["backup", "restore", place, "--cluster", "--key", key.to_str().unwrap()];
 
     let packs = fs::read_dir(dir.join("groups/1/packs")).unwrap();

@@ -88,7 +88,8 @@ async fn add(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::R
         (None, targets) => {
             let (address, targets) = (alias.to_owned(), targets.to_vec());
             let answer = client.anywhere(&AddAlias { address, targets }).await;
-            answer.map_err(|error| error.advised("holdfast account list and alias list show the existing addresses"))?;
+            answer
+                .map_err(|error| error.advised("holdfast account list and alias list show the existing addresses"))?;
         }
     }
     Ok(())

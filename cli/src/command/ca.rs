@@ -72,7 +72,7 @@ fn admin_name(text: &str) -> Result<Name, String> {
 }
 
 /// The cluster data needed to issue certificates.
-pub(super) struct Kept {
+pub(super) struct AuthorityData {
     cluster: ClusterId,
     /// The CA certificate, in PEM.
     pub(super) certificate: String,
@@ -84,7 +84,7 @@ pub(super) struct Kept {
 pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
     let Ca::Issue(issue) = ca;
     let config = global.cluster()?;
-    let kept = Kept::find(global, &config, issue.from.as_deref())?;
+    let kept = AuthorityData::find(global, &config, issue.from.as_deref())?;
     let recipient = issue.recipient.find(&config, &kept)?;
     let at = found::issue(&kept.authority()?, recipient, &issue.out, SystemTime::now())?;
     let (certificate, key) = (at.chain.display().to_string(), at.key.display().to_string());
@@ -93,7 +93,7 @@ pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
     global.done(&text, &Made { certificate, key, next })
 }
 
-impl Kept {
+impl AuthorityData {
     /// Loads it from `dir`, which must contain a plan, or else from any node that answers.
     pub(super) fn find(global: &Global, config: &ClusterConfig, dir: Option<&Path>) -> anyhow::Result<Self> {
         match dir {
@@ -147,7 +147,7 @@ fn read(file: &Path) -> anyhow::Result<String> {
 }
 
 impl To {
-    fn find<'a>(&'a self, config: &'a ClusterConfig, kept: &'a Kept) -> anyhow::Result<Recipient<'a>> {
+    fn find<'a>(&'a self, config: &'a ClusterConfig, kept: &'a AuthorityData) -> anyhow::Result<Recipient<'a>> {
         if let Some(name) = &self.admin {
             return Ok(Recipient::Admin(name));
         }

@@ -20,7 +20,7 @@ use super::backup::access::{KeyOption, PlaceOptions};
 use super::backup::rebuild::Wanted;
 use super::{Global, go_on, moment};
 use crate::admin_client::AdminClient;
-use crate::demo::place::{Place, Shape};
+use crate::demo::place::{DemoDir, Shape};
 use crate::demo::processes::{Nodes, Programs};
 use crate::demo::{accounts, ready, relay, resolver, samples, screen};
 use crate::found::{self, Founding, Places};
@@ -89,7 +89,7 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
         None => default_dir()?,
     };
     let programs = Programs::find()?;
-    let place = Place::take(&dir)?;
+    let place = DemoDir::take(&dir)?;
     let config = place.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen)?;
     output::line(&format!("demo in {}", place.dir().display()))?;
     // Repeating the same command resumes a restored demo.
@@ -127,7 +127,7 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
 async fn live(
     nodes: &mut Nodes,
     client: &AdminClient,
-    place: &Place,
+    place: &DemoDir,
     demo: &Demo,
     progress: Progress,
 ) -> anyhow::Result<()> {

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use anyhow::ensure;
-use cluster_config::admin::{EventRow, ListEvents, ListUntold};
+use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents};
 
 use super::{Global, go_on, note};
 use crate::admin_client::AdminClient;
@@ -108,7 +108,10 @@ fn is_same(one: &EventRow, other: &EventRow) -> bool {
 async fn news(client: &AdminClient, call: ListEvents, shown: &mut Shown) -> anyhow::Result<(Vec<EventRow>, u64)> {
     let (told, last) = list(client, call).await?;
     // An unreachable node reports its events later.
-    let untold = client.everywhere(&ListUntold {}, STATUS_WITHIN).await.into_iter();
+    let untold = client
+        .everywhere(&ListPendingEvents {}, STATUS_WITHIN)
+        .await
+        .into_iter();
     let untold = untold.filter_map(|(_, answer)| answer.ok()).flatten();
     Ok((shown.news(told, untold.collect()), last))
 }

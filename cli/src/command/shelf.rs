@@ -161,7 +161,8 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
         Shelf::Drain(arguments) => drain(global, &client, arguments),
         Shelf::Replace(Replace { which, accept_risk }) => {
             let accept_risk = *accept_risk;
-            let then = "a new shelf is being created; holdfast events shows when its groups have all their replicas again";
+            let then =
+                "a new shelf is being created; holdfast events shows when its groups have all their replicas again";
             order(
                 global,
                 &client,

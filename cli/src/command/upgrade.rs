@@ -163,9 +163,7 @@ fn finish(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     global.done(&levels.sentence(), &levels)?;
     let is_everywhere = levels.groups_behind.is_empty();
     if !is_everywhere {
-        note(
-            "each group adopts it automatically once it has a leader: holdfast upgrade status shows the progress",
-        );
+        note("each group adopts it automatically once it has a leader: holdfast upgrade status shows the progress");
     }
     Ok(if is_everywhere { ExitCode::SUCCESS } else { FOUND.into() })
 }

@@ -28,12 +28,12 @@ pub(crate) struct Shape {
 }
 
 /// A directory that this demo has locked.
-pub(crate) struct Place {
+pub(crate) struct DemoDir {
     dir: PathBuf,
     _lock: Flock<File>,
 }
 
-impl Place {
+impl DemoDir {
     /// Locks the directory, and creates it if necessary.
     pub(crate) fn take(dir: &Path) -> anyhow::Result<Self> {
         let dir = std::path::absolute(dir)?;
@@ -224,7 +224,7 @@ mod tests {
     #[test]
     fn a_new_demo_that_would_not_get_its_ports_is_not_founded() {
         let dir = tempfile::tempdir().unwrap();
-        let place = Place::take(dir.path()).unwrap();
+        let place = DemoDir::take(dir.path()).unwrap();
         let base = free_base();
         let holder = TcpListener::bind(("127.0.0.1", base + 2_143)).unwrap();
         let shape = Shape {
@@ -241,7 +241,7 @@ mod tests {
     #[test]
     fn a_demo_keeps_its_shape_and_says_so() {
         let dir = tempfile::tempdir().unwrap();
-        let place = Place::take(dir.path()).unwrap();
+        let place = DemoDir::take(dir.path()).unwrap();
         let base = free_base();
         let five = Shape {
             nodes: Some(5),
@@ -264,7 +264,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         fs::set_permissions(dir.path(), Permissions::from_mode(0o755)).unwrap();
         fs::write(dir.path().join("thesis"), "").unwrap();
-        assert!(Place::take(dir.path()).is_err());
+        assert!(DemoDir::take(dir.path()).is_err());
         assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
         assert_eq!(fs::metadata(dir.path()).unwrap().permissions().mode() & 0o777, 0o755);
     }
@@ -272,14 +272,14 @@ mod tests {
     #[test]
     fn one_demo_runs_in_a_directory_at_a_time() {
         let dir = tempfile::tempdir().unwrap();
-        let _place = Place::take(dir.path()).unwrap();
-        assert!(Place::take(dir.path()).is_err());
+        let _place = DemoDir::take(dir.path()).unwrap();
+        assert!(DemoDir::take(dir.path()).is_err());
     }
 
     #[test]
     fn a_cluster_is_founded_once() {
         let dir = tempfile::tempdir().unwrap();
-        let place = Place::take(dir.path()).unwrap();
+        let place = DemoDir::take(dir.path()).unwrap();
         let shape = Shape {
             base_port: Some(free_base()),
             ..NOTHING_ASKED

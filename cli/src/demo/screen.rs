@@ -132,7 +132,7 @@ pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, first: Cluste
     let is_terminal = output::is_terminal();
     let start = |node: &str, nodes: &Nodes| nodes.programs().start_command(client.config(), node);
     if !is_terminal {
-        for line in ailments(&first) {
+        for line in unhealthy_shelves(&first) {
             output::line(&line)?;
         }
     }
@@ -204,7 +204,7 @@ fn picture(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String
 }
 
 /// Lines for the shelves that are not healthy.
-fn ailments(status: &ClusterStatus) -> Vec<String> {
+fn unhealthy_shelves(status: &ClusterStatus) -> Vec<String> {
     let of_node = |node: &NodeStatus| {
         let ill = node.shelves.iter().filter(|shelf| shelf.state != ShelfState::Healthy);
         ill.map(|shelf| shelf_line(&node.name, shelf)).collect::<Vec<_>>()
@@ -306,7 +306,7 @@ mod tests {
             total_bytes: None,
             scrubbed_ms: None,
         });
-        assert_eq!(ailments(&status), ["shelf n2/a is link-down it is empty"]);
+        assert_eq!(unhealthy_shelves(&status), ["shelf n2/a is link-down it is empty"]);
     }
 
     #[test]

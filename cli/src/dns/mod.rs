@@ -13,7 +13,7 @@ use cluster_config::ServiceConfig;
 use cluster_config::admin::{DkimDomainRow, DkimReport};
 use cluster_config::dns::PublicNode;
 use cluster_config::mta_sts::Policy;
-use cluster_config::sending::Exits;
+use cluster_config::sending::OutboundRoutes;
 use hickory_resolver::proto::rr::Name;
 use mail_model::Domain;
 
@@ -35,7 +35,7 @@ pub(crate) struct Site {
 
 /// How a cluster sends and signs outgoing mail.
 pub(crate) struct Sending {
-    pub(crate) exits: Exits,
+    pub(crate) exits: OutboundRoutes,
     pub(crate) dkim: DkimReport,
 }
 

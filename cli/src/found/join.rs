@@ -8,8 +8,8 @@ use std::time::SystemTime;
 
 use anyhow::ensure;
 use cluster_config::{
-    ClusterConfig, FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, PLAN_FILE, Reach, SHELVES_MADE_FILE,
-    ShelfEntry, tls,
+    ClusterConfig, FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEndpoint, NodeEntry, PLAN_FILE,
+    SHELVES_MADE_FILE, ShelfEntry, tls,
 };
 use mail_model::{NodeId, ShelfId};
 
@@ -63,7 +63,7 @@ impl Joining<'_> {
         Ok(NodeEntry {
             id: self.node.id.map_or_else(|| random_id().map(NodeId), Ok)?,
             name: self.node.name.to_string(),
-            reach: Some(Reach::of(self.node)),
+            reach: Some(NodeEndpoint::of(self.node)),
             shelves: shelves.collect::<Result<_, _>>()?,
         })
     }

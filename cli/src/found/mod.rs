@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use cluster_config::restored::{BackupSource, Heir, SOURCE_FILE, Survey};
+use cluster_config::restored::{BackupSource, NewClusterKeys, SOURCE_FILE, Survey};
 use cluster_config::{ClusterConfig, FoundingPlan, Name, NodePlan, PLAN_FILE, PlanError, tls};
 use mail_model::{ClusterId, GroupId, ReplicaId};
 
@@ -174,9 +174,9 @@ impl<'a> Draft<'a> {
 
     /// The new cluster's keys, so that secrets can be sealed to them.
     #[must_use]
-    pub fn heir(&self) -> Heir {
+    pub fn heir(&self) -> NewClusterKeys {
         let pair = |issued: &Issued| (issued.certificate_pem.clone(), issued.key_pem.clone());
-        Heir {
+        NewClusterKeys {
             cluster: self.cluster,
             authority: self.authority.public_key().to_vec(),
             nodes: self.certificates.iter().map(pair).collect(),

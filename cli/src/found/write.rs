@@ -20,7 +20,7 @@ use super::FoundError;
 const DIR_MODE: u32 = 0o700;
 const SECRET_MODE: u32 = 0o600;
 const OPEN_MODE: u32 = 0o644;
-const MOUNT_POINT_HAS: &str = "lost+found";
+const LOST_AND_FOUND: &str = "lost+found";
 
 /// A file to be written.
 pub(super) struct NewFile {
@@ -283,7 +283,7 @@ fn first_in(dir: &Path) -> io::Result<Option<PathBuf>> {
     };
     for entry in entries {
         let entry = entry?;
-        if entry.file_name() != MOUNT_POINT_HAS {
+        if entry.file_name() != LOST_AND_FOUND {
             return Ok(Some(entry.path()));
         }
     }

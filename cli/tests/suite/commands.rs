@@ -663,7 +663,7 @@ fn config_show_tells_every_value_and_limit_and_where_they_are_from() {
     assert!(lines.lines().all(|line| line.contains("\tCONNECT_WITHIN\t")), "{lines}");
     assert_eq!(
         lines.lines().last(),
-        Some("limit\tcli\tCONNECT_WITHIN\t4000\tms\tHow long a node may take to be reached, TLS included.")
+        Some("limit\tcli\tCONNECT_WITHIN\t4000\tms\tTimeout for connecting to a node, including the TLS handshake.")
     );
 }
 

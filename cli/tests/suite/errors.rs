@@ -98,7 +98,7 @@ fn a_certificate_that_is_missing_or_wrong_is_named_with_the_way_out() {
         &[
             "admin/admin.pem: No such file",
             "this needs the administrator's certificate",
-            "where the cluster was founded",
+            "where the cluster was created",
             "admin_dir",
         ],
     );
@@ -192,7 +192,7 @@ fn a_change_without_an_answer_is_status_5_and_asked_of_nobody_else() {
         &[
             "node n1 gave no answer",
             "may have taken effect or not",
-            "look, then ask again",
+            "check before you retry",
         ],
     );
     assert!(!silent.said.contains("http"), "{}", silent.said);
@@ -222,11 +222,11 @@ fn a_second_founding_names_what_is_there_and_touches_nothing() {
     again.assert_is(
         1,
         &[
-            "the cluster was not founded",
+            "the cluster was not created",
             "are not overwritten",
             "admin/ca.pem",
             " more; ",
-            "holdfast status tells",
+            "holdfast status shows that",
         ],
     );
     assert!(again.said.len() < 1_500, "not every file is listed: {}", again.said);

@@ -522,7 +522,7 @@ fn init_shows_a_key_that_works_and_check_is_content() {
     let told = String::from_utf8(again.stderr).unwrap();
     assert!(!again.status.success() && again.stdout.is_empty(), "{told}");
     assert!(
-        told.starts_with("holdfast: the cluster was not founded: these exist already"),
+        told.starts_with("holdfast: the cluster was not created: these exist already"),
         "{told}"
     );
 }

@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::site::Site;
 
 /// Two nodes, of which the first has the only copy of the only group.
-struct Played {
+struct MockCluster {
     /// The level that the cluster may use, and that its group has.
     level: u32,
     /// The highest level of each node.
@@ -28,9 +28,9 @@ struct Played {
     done: Vec<String>,
 }
 
-type Shared = Arc<Mutex<Played>>;
+type Shared = Arc<Mutex<MockCluster>>;
 
-impl Played {
+impl MockCluster {
     fn begin(knows: [u32; 2]) -> (Site, Shared) {
         let played = Arc::new(Mutex::new(Self {
             level: 0,
@@ -168,19 +168,19 @@ fn ended(output: &Output, status: i32) -> (String, String) {
 
 #[test]
 fn a_pipe_gets_what_runs_what_is_in_force_and_what_is_next() {
-    let (site, _) = Played::begin([1, 0]);
+    let (site, _) = MockCluster::begin([1, 0]);
     let (said, _) = ended(&site.output(&["upgrade", "status"]), 3);
     assert_eq!(
         said,
         "node\tn1\tup\t0.2.0\t1\nnode\tn2\tup\t0.1.0\t0\nlevel\t0\t\t\nnext\t1\t0.2.0\tmore of the same\tn2\n"
     );
-    let (site, _) = Played::begin([0, 0]);
+    let (site, _) = MockCluster::begin([0, 0]);
     ended(&site.output(&["upgrade", "status"]), 0);
 }
 
 #[test]
 fn finish_compares_the_copies_and_raises_one_level_after_the_other_as_far_as_all_know() {
-    let (site, played) = Played::begin([2, 3]);
+    let (site, played) = MockCluster::begin([2, 3]);
     let (said, complained) = ended(&site.output(&["upgrade", "finish"]), 0);
     assert_eq!(
         played.lock().unwrap().done,
@@ -198,7 +198,7 @@ fn finish_compares_the_copies_and_raises_one_level_after_the_other_as_far_as_all
 
 #[test]
 fn finish_raises_nothing_while_copies_differ() {
-    let (site, played) = Played::begin([1, 1]);
+    let (site, played) = MockCluster::begin([1, 1]);
     played.lock().unwrap().findings = vec!["its replica on n1/a differs from the others".to_owned()];
     let differ = site.run(&["upgrade", "finish"]);
     differ.assert_is(
@@ -213,7 +213,7 @@ fn finish_raises_nothing_while_copies_differ() {
 
 #[test]
 fn nodes_restart_one_after_the_other_and_each_is_told_when_it_serves() {
-    let (site, played) = Played::begin([1, 0]);
+    let (site, played) = MockCluster::begin([1, 0]);
     let (said, _) = ended(&site.output(&["node", "restart", "--all"]), 0);
     assert_eq!(played.lock().unwrap().done, ["restart n1", "restart n2"]);
     let lines: Vec<&str> = said.lines().collect();
@@ -229,7 +229,7 @@ fn nodes_restart_one_after_the_other_and_each_is_told_when_it_serves() {
 
 #[test]
 fn a_node_that_nobody_would_start_again_is_left_alone_and_so_are_the_others() {
-    let (site, played) = Played::begin([0, 0]);
+    let (site, played) = MockCluster::begin([0, 0]);
     played.lock().unwrap().refusal = Some("was not started by systemd: restart it as it was started");
     let refused = site.run(&["node", "restart", "n2", "n1"]);
     refused.assert_is(

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::{Inventory, NodeEntry, Reach, ShelfEntry};
+use super::{Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
 use crate::{ClusterConfig, ListenAt, Listener, NodeConfig, ShelfDir};
 
 impl Inventory {
@@ -55,7 +55,7 @@ impl NodeEntry {
     /// Lists the differences from the node's table in a cluster file, one line each.
     #[must_use]
     pub fn differences(&self, config: &NodeConfig) -> Vec<String> {
-        let (name, written, mut lines) = (&self.name, Reach::of(config), Vec::new());
+        let (name, written, mut lines) = (&self.name, NodeEndpoint::of(config), Vec::new());
         if config.id.is_some_and(|id| id != self.id) {
             lines.push(format!("node {name} has the id {} in the cluster", self.id));
         }

@@ -169,7 +169,12 @@ fn listen_at(
     let port = match given.and_then(|given| given.port.as_ref()).map(|port| *port.get_ref()) {
         Some(0) => {
             let advice = format!("choose one, the standard is {}", listener.standard_port());
-            report.add(Some(span), &key, "port 0 is not a fixed port that clients can connect to", advice);
+            report.add(
+                Some(span),
+                &key,
+                "port 0 is not a fixed port that clients can connect to",
+                advice,
+            );
             return None;
         }
         Some(port) => port,

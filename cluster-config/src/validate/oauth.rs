@@ -58,7 +58,12 @@ fn word(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> String {
     let word = text.get_ref();
     if word.is_empty() || word.trim() != word {
         let what = format!("{word:?} is empty, or has a blank at an end");
-        report.add(Some(text.span()), key, what, "write it exactly as it appears in the tokens");
+        report.add(
+            Some(text.span()),
+            key,
+            what,
+            "write it exactly as it appears in the tokens",
+        );
     }
     word.clone()
 }

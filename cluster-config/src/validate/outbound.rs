@@ -237,7 +237,12 @@ fn helo(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<Do
     let name = service_name(report, key, text)?;
     if !name.as_str().contains('.') || name.as_str().parse::<IpAddr>().is_ok() {
         let advice = "write the name that the PTR records of the addresses have, such as out1.example.org";
-        report.add(Some(text.span()), key, format!("{name} is not a fully qualified host name"), advice);
+        report.add(
+            Some(text.span()),
+            key,
+            format!("{name} is not a fully qualified host name"),
+            advice,
+        );
     }
     Some(name)
 }

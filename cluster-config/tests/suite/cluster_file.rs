@@ -236,7 +236,7 @@ fn every_mistake_is_found_where_it_is() {
             "name = \"example\"",
             "name = \"a\"\nreplication = 5",
             3,
-            "5 replicas are not offered; choose 1 or 3",
+            "5 replicas are not supported; choose 1 or 3",
         ),
         (
             "name = \"example\"",
@@ -262,7 +262,7 @@ fn every_mistake_is_found_where_it_is() {
             "\"mail.example.org\", ",
             "\"x.node.holdfast\", ",
             5,
-            "names that end with .holdfast are those of nodes",
+            "names that end with .holdfast are reserved for nodes",
         ),
         (
             "\"mail.example.org\", ",
@@ -408,7 +408,7 @@ fn every_mistake_is_found_where_it_is() {
             "{ port = 2525 }",
             "{ port = 587 }",
             22,
-            "port 587 is also that of smtp on node n2",
+            "port 587 is also used by smtp on node n2",
         ),
         ("{ port = 2525 }", "{ prot = 587 }", 30, "unknown field `prot`"),
         (
@@ -436,7 +436,7 @@ fn every_mistake_is_found_where_it_is() {
             "path = \"/srv/sun1\"",
             "path = \"/srv/sun0\"",
             19,
-            "/srv/sun0 is also that of node n1: shelf sun0: path",
+            "/srv/sun0 is also used by node n1: shelf sun0: path",
         ),
         (
             "path = \"/srv/sun1\"",
@@ -473,7 +473,7 @@ fn every_mistake_is_found_where_it_is() {
             "host = \"n1.example.org\"",
             "host = \"a.node.holdfast\"",
             9,
-            "are in certificates only",
+            "are reserved for certificates",
         ),
         (
             "name = \"example\"",
@@ -543,8 +543,8 @@ fn nodes_on_one_host_share_neither_ports_nor_paths_nor_ids() {
     assert_eq!(
         found[1..],
         [
-            "/var/lib/holdfast is also that of node n1: state_dir",
-            "port 2525 is also that of smtp on node n1"
+            "/var/lib/holdfast is also used by node n1: state_dir",
+            "port 2525 is also used by smtp on node n1"
         ]
     );
 }

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use cluster_config::keys::KeyEntry;
 use cluster_config::{
-    ClusterConfig, FormerNode, FoundedGroup, FoundingPlan, INVENTORY_FILE, Inventory, NodePlan, PlanError, Reach, Role,
-    ShelfPlan,
+    ClusterConfig, FormerNode, FoundedGroup, FoundingPlan, INVENTORY_FILE, Inventory, NodeEndpoint, NodePlan,
+    PlanError, Role, ShelfPlan,
 };
 use mail_model::{ClusterId, NodeId, ReplicaId, ShelfId};
 use placement::Labels;
@@ -132,7 +132,7 @@ fn a_cluster_file_that_says_otherwise_is_told_line_by_line() {
         "base_port = 1000\nlabels = { rack = 'r9', link = 'shared' }",
         "shelf1",
     ) + own;
-    inventory.nodes[0].reach = Some(Reach::of(&config(&same).nodes[0]));
+    inventory.nodes[0].reach = Some(NodeEndpoint::of(&config(&same).nodes[0]));
     let lines = inventory.differences(&config(&changed));
     assert!(
         lines[0].ends_with("n1 (quic 900, admin 90) in the cluster, and at n1 (quic 1900, admin 1090) in the file")

@@ -154,8 +154,8 @@ fn each_mistake_in_the_keys_for_screening_is_named() {
         (filter("hosts = []"), "there are 0"),
         (filter("hosts = ['http://a']"), "is not a host"),
         (filter("hosts = ['::1', '[::1]:11333']"), "listed twice"),
-        (filter("hosts = ['::1']").repeat(2), "rspamd is there twice"),
-        (filter("hosts = ['::1']\nrefuse_score = 9"), "has no use for it"),
+        (filter("hosts = ['::1']").repeat(2), "rspamd is used twice"),
+        (filter("hosts = ['::1']\nrefuse_score = 9"), "does not use it"),
         (filter("hosts = ['::1']\ndomains = []"), "there is none"),
         (list(""), "its source is unclear"),
         (list("url = 'http://a.example/'"), "begins with https://"),
@@ -198,7 +198,7 @@ fn each_mistake_in_the_keys_for_sending_is_named() {
         ),
         (
             of_smarthost(&format!("user = 'u'\n{}", OAUTH.replace("https", "http"))),
-            "no URL that begins with https",
+            "not a URL that begins with https",
         ),
         (
             of_smarthost(&format!("user = 'u'\n{}", OAUTH.replace("client_secret_file", "scope"))),
@@ -215,7 +215,10 @@ fn each_mistake_in_the_keys_for_sending_is_named() {
             of_sender(sender("'0.0.0.0'", "out.example.org")),
             "nobody can send from",
         ),
-        (of_sender(sender("'192.0.2.7'", "out")), "no full host name"),
+        (
+            of_sender(sender("'192.0.2.7'", "out")),
+            "not a fully qualified host name",
+        ),
     ] {
         let found = problems(&text);
         assert!(

@@ -88,15 +88,15 @@ fn reset_key(setup: &Setup) -> anyhow::Result<[u8; 32]> {
 /// Starts the background maintenance of the groups, and bootstraps the directory.
 pub(crate) fn tend(setup: &Arc<Setup>, replicator: &NodeReplicator, directory: &Directory, workers: &Supervisor) {
     replicator.watch_peers();
-    replicator.tend_logs(LOG_KEEP_BYTES);
-    workers.start(Founder(setup.clone(), directory.clone()));
+    replicator.start_log_retention(LOG_KEEP_BYTES);
+    workers.start(Bootstrapper(setup.clone(), directory.clone()));
 }
 
 /// Registers nodes, shelves and groups in a new directory. Every node does this, because it is idempotent and the node that
 /// bootstrapped the system group may be gone.
-struct Founder(Arc<Setup>, Directory);
+struct Bootstrapper(Arc<Setup>, Directory);
 
-impl Worker for Founder {
+impl Worker for Bootstrapper {
     const NAME: &'static str = "founder";
 
     async fn work(&self) {

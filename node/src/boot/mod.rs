@@ -34,7 +34,7 @@ use ingress::floating::{Floating, Kernel};
 use mail_model::Level;
 use mailstore::front::DeliveryCloser;
 use membership::context::NodeContext;
-use membership::key_rotation::KeyKeeper;
+use membership::key_rotation::KeyRotator;
 use membership::keys::{self, Tickets};
 use membership::node_calls::NodeCalls;
 use membership::shelves::{self, Shelves};
@@ -232,7 +232,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     });
     let way_out = delivery.way_out.clone();
     let srs_keys = Box::new(move |secret: &[u8], made_ms| way_out.set_srs_keys(secret, made_ms));
-    let keys = KeyKeeper::new(local.clone(), directory.clone(), srs_keys, tickets, key_ahead)?;
+    let keys = KeyRotator::new(local.clone(), directory.clone(), srs_keys, tickets, key_ahead)?;
     let mut background = workers::start(&wiring, &status, &metrics, &setup.node.state_dir, hangup, keys);
     let sessions = TaskTracker::new();
     background.extend(workers::start_sending(delivery, &status, &setup.node, &sessions));
@@ -267,7 +267,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         this,
         format!("node {name} serves, version {version}"),
     );
-    systemd::tell_ready(name);
+    systemd::notify_ready(name);
 
     let ending = tokio::select! {
         _ = stop_signals.0.recv() => Ok(Ending::Stop),
@@ -282,8 +282,8 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         Err(reason) => format!("node {name} stops: {reason}"),
     };
     journal.note(EventKind::NodeStops, this, text);
-    systemd::tell_stopping();
-    end_in_time();
+    systemd::notify_stopping();
+    start_exit_deadline();
     stop.send_replace(true);
     background.iter().for_each(AbortHandle::abort);
     shut_down(
@@ -325,7 +325,7 @@ async fn keep_shelves(
     };
     let kept = Arc::new(Shelves::new(common));
     setup.shelves().into_iter().for_each(|shelf| kept.keep(shelf));
-    shelves::looked_at(&kept, SHELVES_AWAITED).await;
+    shelves::await_first_open(&kept, SHELVES_AWAITED).await;
     let is_alone = setup.machines.now().nodes.len() == 1;
     // After a transient read error, the next attempt to open succeeds.
     if is_alone && kept.iter().all(|shelf| shelf.is_out_of_use()) && !shelves::any_opens(&kept, SHELVES_AWAITED).await {
@@ -386,7 +386,7 @@ async fn shut_down(
 }
 
 /// Starts the shutdown deadline, after which the process exits even if something hangs.
-fn end_in_time() {
+fn start_exit_deadline() {
     let wait = move || {
         std::thread::sleep(STOP_WITHIN);
         tracing::error!("node did not stop in time, and ends as if it were killed");

@@ -16,21 +16,21 @@ use crate::limits::{EVENTS_SETTLE, OTHERS_EVERY};
 
 /// The state of the other nodes and of the local clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Picture {
+struct Snapshot {
     silent: BTreeSet<NodeId>,
     clock: Option<String>,
 }
 
 /// The last reported state, and the state at the previous check.
 #[derive(Default)]
-struct Told {
-    told: Picture,
-    before: Picture,
+struct ReportedState {
+    told: Snapshot,
+    before: Snapshot,
 }
 
-impl Told {
+impl ReportedState {
     /// Returns the changes to report: those seen in two consecutive checks.
-    fn look(&mut self, now: Picture) -> (Vec<(NodeId, bool)>, Option<Option<String>>) {
+    fn look(&mut self, now: Snapshot) -> (Vec<(NodeId, bool)>, Option<Option<String>>) {
         let lasts = |node: &&NodeId| self.before.silent.contains(*node) == now.silent.contains(*node);
         let changed = self.told.silent.symmetric_difference(&now.silent).filter(lasts);
         let changed: Vec<_> = changed.map(|node| (*node, now.silent.contains(node))).collect();
@@ -54,18 +54,18 @@ impl Told {
 }
 
 /// The worker that emits events about other nodes and the clock.
-pub(super) struct Others(pub(super) Arc<NodeContext>);
+pub(super) struct PeerWatch(pub(super) Arc<NodeContext>);
 
-impl Worker for Others {
+impl Worker for PeerWatch {
     const NAME: &'static str = "node-events";
 
     async fn work(&self) {
         let (local, journal) = (&self.0, &self.0.journal);
         // Nodes that start together cannot reach each other at first.
         sleep(EVENTS_SETTLE).await;
-        let mut told = Told::default();
+        let mut told = ReportedState::default();
         loop {
-            let now = Picture {
+            let now = Snapshot {
                 silent: local.replicator.health().dead,
                 clock: local.clock_ailment(),
             };
@@ -104,34 +104,34 @@ mod tests {
     #[test]
     fn only_what_lasts_is_told_and_once() {
         let node = NodeId([1; 16]);
-        let silent = || Picture {
+        let silent = || Snapshot {
             silent: BTreeSet::from([node]),
             clock: None,
         };
-        let mut told = Told::default();
-        let mut nodes = |now: Picture| told.look(now).0;
+        let mut told = ReportedState::default();
+        let mut nodes = |now: Snapshot| told.look(now).0;
         assert_eq!(nodes(silent()), []);
-        assert_eq!(nodes(Picture::default()), []);
+        assert_eq!(nodes(Snapshot::default()), []);
         assert_eq!(nodes(silent()), []);
         assert_eq!(nodes(silent()), [(node, true)]);
         assert_eq!(nodes(silent()), []);
-        assert_eq!(nodes(Picture::default()), []);
-        assert_eq!(nodes(Picture::default()), [(node, false)]);
-        assert_eq!(nodes(Picture::default()), []);
+        assert_eq!(nodes(Snapshot::default()), []);
+        assert_eq!(nodes(Snapshot::default()), [(node, false)]);
+        assert_eq!(nodes(Snapshot::default()), []);
     }
 
     #[test]
     fn a_clock_is_told_when_it_goes_wrong_and_when_it_is_right() {
-        let wrong = |by: &str| Picture {
+        let wrong = |by: &str| Snapshot {
             clock: Some(by.to_owned()),
-            ..Picture::default()
+            ..Snapshot::default()
         };
-        let mut told = Told::default();
-        let mut clock = |now: Picture| told.look(now).1;
+        let mut told = ReportedState::default();
+        let mut clock = |now: Snapshot| told.look(now).1;
         assert_eq!(clock(wrong("7 s")), None);
         assert_eq!(clock(wrong("8 s")), Some(Some("8 s".to_owned())));
         assert_eq!(clock(wrong("9 s")), None);
-        assert_eq!(clock(Picture::default()), None);
-        assert_eq!(clock(Picture::default()), Some(None));
+        assert_eq!(clock(Snapshot::default()), None);
+        assert_eq!(clock(Snapshot::default()), Some(None));
     }
 }

@@ -12,7 +12,7 @@ use cluster_config::{
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use membership::keys::OwnKey;
 use membership::machines::Machines;
-use membership::shelves::{Copies, ToKeep};
+use membership::shelves::{Copies, ShelfSpec};
 use nix::unistd::{Uid, User};
 use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
@@ -111,9 +111,9 @@ impl Setup {
     }
 
     /// The shelves to manage: those in both the inventory and the cluster file.
-    pub(crate) fn shelves(&self) -> Vec<ToKeep> {
+    pub(crate) fn shelves(&self) -> Vec<ShelfSpec> {
         let to_keep = |dir: &ShelfDir| {
-            Some(ToKeep {
+            Some(ShelfSpec {
                 id: self.shelf(dir.name.as_str())?.id,
                 config: self.shelf_config(dir),
             })

@@ -7,7 +7,7 @@ use anyhow::Context;
 use auth::{Access, Authenticator};
 use backup::Restores;
 use delivery::log::DeliveryLog;
-use delivery::{DeliveryContext, WayOut};
+use delivery::{DeliveryContext, RelayPolicy};
 use directory::Directory;
 use dkim::Dkim;
 use imap_server::ImapContext;
@@ -77,7 +77,7 @@ impl Wiring {
                 .outbound
                 .as_ref()
                 .map_or_else(Dkim::default, |_| Dkim::awaited()),
-            way_out: WayOut::new(
+            way_out: RelayPolicy::new(
                 setup.config.outbound.clone(),
                 service.proxy_from.clone(),
                 setup.id(),

@@ -17,23 +17,23 @@ use dkim::{DkimFollower, DkimKeeper};
 use ingress::acme::{CertificateFollower, Orderer};
 use ingress::dns::Publisher;
 use mailstore::front::Sweeper;
-use membership::key_rotation::KeyKeeper;
+use membership::key_rotation::KeyRotator;
 use membership::machines::{Follower, Introducer};
 use membership::upkeep::Upkeep;
 use net::resolver::Resolver;
 use node_base::events::Journal;
 use node_base::time_zone::ZoneFollower;
 use node_base::worker::Worker;
-use outbound::courier::Courier;
+use outbound::courier::SmtpClient;
 use outbound::{SenderCheck, dispatcher};
 use screening::filters::FilterWatch;
-use screening::learning::Teacher;
+use screening::learning::FilterTrainer;
 use screening::lists::{RuleFollower, Subscriber};
 use tokio::signal::unix::Signal;
 use tokio::task::AbortHandle;
 use tokio_util::task::TaskTracker;
 
-use super::others::Others;
+use super::others::PeerWatch;
 use super::reload::Reload;
 use super::wiring::Wiring;
 use crate::disk_watch::DiskWatch;
@@ -47,7 +47,7 @@ pub(super) fn start(
     metrics: &Metrics,
     state_dir: &Path,
     hangup: Signal,
-    keys: KeyKeeper,
+    keys: KeyRotator,
 ) -> Vec<AbortHandle> {
     let (delivery, auth, local) = (&wiring.delivery, &wiring.session.auth, &status.local);
     let DeliveryContext {
@@ -80,7 +80,7 @@ pub(super) fn start(
             certificate: status.certificate.clone(),
             hangup: hangup.into(),
         }),
-        workers.start(Others(local.clone())),
+        workers.start(PeerWatch(local.clone())),
         workers.start(Introducer(local.machines.clone(), directory.clone())),
         workers.start(Publisher(local.clone(), directory.clone())),
         workers.start(keys),
@@ -162,7 +162,7 @@ pub(super) fn start(
         started.push(workers.start(IssuerWatch(auth.clone())));
     }
     if screening.filters().can_learn() {
-        started.push(workers.start(Teacher(screening.clone(), directory.clone())));
+        started.push(workers.start(FilterTrainer(screening.clone(), directory.clone())));
     }
     if let Some(config) = local.config.acme.clone() {
         let (local, directory) = (local.clone(), directory.clone());
@@ -198,7 +198,7 @@ pub(super) fn start_sending(
         return Vec::new();
     };
     let (workers, directory, resolver) = (&status.workers, &delivery.directory, Resolver::new(&outbound.resolvers));
-    if let Some(courier) = Courier::new(&local.config, node, resolver.clone(), status.fitness.clone()) {
+    if let Some(courier) = SmtpClient::new(&local.config, node, resolver.clone(), status.fitness.clone()) {
         workers.start(courier.clone());
         workers.start(dispatcher(
             delivery,

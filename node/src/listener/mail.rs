@@ -40,8 +40,8 @@ struct Port {
 
 impl Port {
     /// Rejects a connection, with the reason unless the port uses implicit TLS.
-    fn turn_away(self, stream: Stream, line: &str) {
-        stream.turn_away(if self.service.is_secure { "" } else { line });
+    fn reject_with(self, stream: Stream, line: &str) {
+        stream.reject_with(if self.service.is_secure { "" } else { line });
     }
 }
 
@@ -60,32 +60,32 @@ impl MailPorts {
             if self.is_balancer(peer) {
                 match self.admission.admit_unnamed() {
                     Some(ticket) => drop(self.sessions.spawn(self.clone().proxied(port, stream, peer, ticket))),
-                    None => self.refuse_for_want_of_room(port, stream, peer),
+                    None => self.refuse_at_limit(port, stream, peer),
                 }
-            } else if !self.may_come(service, peer) {
-                stream.turn_away(NOT_FOR_YOU);
+            } else if !self.is_allowed(service, peer) {
+                stream.reject_with(NOT_FOR_YOU);
             } else {
                 match self.admission.admit(peer) {
                     Some(ticket) => drop(self.sessions.spawn(self.clone().session(port, stream, peer, ticket))),
-                    None => self.refuse_for_want_of_room(port, stream, peer),
+                    None => self.refuse_at_limit(port, stream, peer),
                 }
             }
         }
     }
 
-    fn refuse_for_want_of_room(&self, port: Port, stream: Stream, peer: Peer) {
+    fn refuse_at_limit(&self, port: Port, stream: Stream, peer: Peer) {
         metrics::counter!("holdfast_connections_refused_total", "listener" => port.name).increment(1);
         if let Some(untold) = self.context.refusals.count(Refused::Connection, peer.ip()) {
             tracing::warn!(client = %peer.ip(), listener = port.name, untold, "no room for a connection");
         }
-        port.turn_away(stream, port.service.busy());
+        port.reject_with(stream, port.service.busy());
     }
 
     fn is_balancer(&self, peer: Peer) -> bool {
         matches!(peer, Peer::Ip(ip) if self.context.settings.proxy_from.contains(ip))
     }
 
-    fn may_come(&self, service: MailService, peer: Peer) -> bool {
+    fn is_allowed(&self, service: MailService, peer: Peer) -> bool {
         match peer {
             Peer::Ip(ip) if service.is_for_named_networks() => self.context.settings.lmtp_from.contains(ip),
             Peer::Ip(_) | Peer::Local => true,
@@ -104,14 +104,14 @@ impl MailPorts {
             Err(error) => {
                 metrics::counter!("holdfast_proxy_headers_refused_total", "listener" => port.name).increment(1);
                 tracing::warn!(listener = port.name, balancer = %balancer.ip(), %error, "rejected a connection: invalid PROXY header");
-                return port.turn_away(stream, port.service.wants_header());
+                return port.reject_with(stream, port.service.wants_header());
             }
         };
-        if !self.may_come(port.service, client) {
-            return stream.turn_away(NOT_FOR_YOU);
+        if !self.is_allowed(port.service, client) {
+            return stream.reject_with(NOT_FOR_YOU);
         }
         if !ticket.name(client) {
-            return self.refuse_for_want_of_room(port, stream, client);
+            return self.refuse_at_limit(port, stream, client);
         }
         Box::pin(self.session(port, stream, client, ticket)).await;
     }

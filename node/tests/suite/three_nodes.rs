@@ -193,7 +193,7 @@ impl Cluster {
             replicator.start_replica(store, place(number), app).await.expect("runs");
         }
         replicator.watch_peers();
-        replicator.tend_logs(limits::LOG_KEEP_BYTES);
+        replicator.start_log_retention(limits::LOG_KEEP_BYTES);
         replicator.found().await.expect("founds");
         let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
         Node {

@@ -27,7 +27,7 @@ use tokio::sync::OnceCell;
 
 use super::causes;
 use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_SILENT_MAX, PLACE_OPENED_WITHIN};
-use crate::place::pulse::Pulse;
+use crate::place::pulse::IdleTimer;
 use crate::place::{PlaceError, PlaceErrorKind};
 
 type Pool = Client<HttpsConnector<connect::HttpConnector>, BoxBody<Bytes, HttpError>>;
@@ -56,12 +56,12 @@ impl Transport {
         })
     }
 
-    async fn exchange(&self, request: HttpRequest, pulse: &Pulse) -> Result<HttpResponse, HttpError> {
+    async fn exchange(&self, request: HttpRequest, pulse: &IdleTimer) -> Result<HttpResponse, HttpError> {
         let roots = self.roots.clone();
         let make = || async { tokio::task::spawn_blocking(move || pool(roots)).await? };
         let pool = self.pool.get_or_try_init(make).await;
-        let pool = pool.map_err(|error| for_good(PlaceErrorKind::Other.because(error.to_string())))?;
-        let beating = |pulse: Pulse| {
+        let pool = pool.map_err(|error| permanent_error(PlaceErrorKind::Other.because(error.to_string())))?;
+        let beating = |pulse: IdleTimer| {
             move |frame: hyper::body::Frame<Bytes>| {
                 pulse.beat();
                 frame
@@ -105,17 +105,17 @@ fn pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
 }
 
 /// Wraps an error so that the library retries. All our requests are safe to retry.
-fn for_now(error: PlaceError) -> HttpError {
+fn retryable_error(error: PlaceError) -> HttpError {
     HttpError::new(HttpErrorKind::Request, error)
 }
 
-fn for_good(error: PlaceError) -> HttpError {
+fn permanent_error(error: PlaceError) -> HttpError {
     HttpError::new(HttpErrorKind::Unknown, error)
 }
 
 fn broken(error: &(dyn std::error::Error + 'static)) -> HttpError {
     let cause = causes(error).last().unwrap_or(error);
-    for_now(PlaceErrorKind::Other.because(format!("the connection to the server failed: {cause}")))
+    retryable_error(PlaceErrorKind::Other.because(format!("the connection to the server failed: {cause}")))
 }
 
 /// Maps an HTTP status and an XML error body to an error.
@@ -141,8 +141,8 @@ fn refusal(status: StatusCode, body: &str, is_conditional: bool) -> HttpError {
     };
     let error = kind.because(format!("the server answers {status}{said}{advice}"));
     match matches!(status.as_u16(), 408 | 409 | 429 | 500 | 502..=504) || code == "RequestTimeout" {
-        true => for_now(error),
-        false => for_good(error),
+        true => retryable_error(error),
+        false => permanent_error(error),
     }
 }
 
@@ -157,9 +157,13 @@ pub(super) fn is_unsupported(error: &PlaceError) -> bool {
 #[async_trait]
 impl HttpService for Transport {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
-        let pulse = Pulse::new();
+        let pulse = IdleTimer::new();
         let response = pulse.watch(LINE_SILENT_MAX, self.exchange(request, &pulse)).await;
-        response.unwrap_or_else(|| Err(for_good(PlaceErrorKind::Other.because("the server does not answer"))))
+        response.unwrap_or_else(|| {
+            Err(permanent_error(
+                PlaceErrorKind::Other.because("the server does not answer"),
+            ))
+        })
     }
 }
 

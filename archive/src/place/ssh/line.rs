@@ -19,7 +19,7 @@ use tokio::time::{Instant, timeout};
 
 use super::wire::{self, Frame, Op, Request, invalid};
 use crate::limits::{LINE_SILENT_MAX, PLACE_CALLS_AT_ONCE, SSH_AGAIN_AFTER, SSH_ENDS_WITHIN, SSH_OPEN_WITHIN};
-use crate::place::pulse::Pulse;
+use crate::place::pulse::IdleTimer;
 
 type Incoming = Box<dyn AsyncRead + Send + Unpin>;
 type Outgoing = Box<dyn AsyncWrite + Send + Unpin>;
@@ -31,12 +31,12 @@ pub(in crate::place) struct Link {
     /// Files that are needed only during login.
     pub(in crate::place) login: Option<TempDir>,
     /// Resolves to the error output of the transport process when it exits. Dropping it kills the process.
-    pub(in crate::place) last_words: BoxFuture<'static, String>,
+    pub(in crate::place) stderr_tail: BoxFuture<'static, String>,
 }
 
 /// A handle to the connection. Cheap to clone.
 #[derive(Clone)]
-pub(super) struct Line {
+pub(super) struct SshConnection {
     calls: mpsc::Sender<Call>,
     end: Arc<OnceLock<End>>,
 }
@@ -52,7 +52,7 @@ struct End {
     again: Instant,
 }
 
-impl Line {
+impl SshConnection {
     /// Accepts calls immediately, and sends them once the server has opened `dir`.
     pub(super) fn start(link: io::Result<Link>, dir: String) -> Self {
         // When it is full, callers wait.
@@ -100,12 +100,12 @@ type Waiting = HashMap<u32, (oneshot::Sender<Frame>, OwnedSemaphorePermit)>;
 struct Task {
     /// The requests in flight, by number.
     waiting: Mutex<Waiting>,
-    pulse: Pulse,
+    pulse: IdleTimer,
 }
 
 impl Task {
     fn new() -> Self {
-        let (waiting, pulse) = (Mutex::default(), Pulse::new());
+        let (waiting, pulse) = (Mutex::default(), IdleTimer::new());
         Self { waiting, pulse }
     }
 
@@ -115,7 +115,7 @@ impl Task {
 
     /// Returns why the connection has ended, and whether it was ever open.
     async fn run(&self, link: Link, dir: String, queue: &mut mpsc::Receiver<Call>) -> (String, bool) {
-        let (last_words, mut was_open) = (link.last_words.shared(), false);
+        let (stderr_tail, mut was_open) = (link.stderr_tail.shared(), false);
         let (from, mut to, login) = (link.from, link.to, link.login);
         let talk = async {
             let mut from = BufReader::new(from);
@@ -132,9 +132,9 @@ impl Task {
         let ended = tokio::select! {
             ended = talk => ended,
             // `ssh` would block if its error output were not read.
-            ended = last_words.clone().then(|_| pending()) => ended,
+            ended = stderr_tail.clone().then(|_| pending()) => ended,
         };
-        let said = timeout(SSH_ENDS_WITHIN, last_words).await.unwrap_or_default();
+        let said = timeout(SSH_ENDS_WITHIN, stderr_tail).await.unwrap_or_default();
         let ours = ended.err().filter(|error| error.kind() == io::ErrorKind::InvalidData);
         let cause = match (ours, said.trim()) {
             (None, "") => ENDED.to_owned(),

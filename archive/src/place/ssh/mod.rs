@@ -14,8 +14,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use tokio::time::timeout;
 
-use self::line::Line;
 pub(super) use self::line::Link;
+use self::line::SshConnection;
 pub use self::serve::serve;
 use self::wire::{Frame, Op, Request};
 use super::{Credential, Listing, Place, PlaceError, PlaceErrorKind, SshAddress, Verb};
@@ -25,7 +25,7 @@ use crate::limits::PLACE_CALL_WITHIN;
 pub(super) struct Ssh {
     address: SshAddress,
     dial: Box<dyn Fn() -> io::Result<Link> + Send + Sync>,
-    line: Mutex<Option<Line>>,
+    line: Mutex<Option<SshConnection>>,
 }
 
 impl Ssh {
@@ -48,10 +48,10 @@ impl Ssh {
         }
     }
 
-    fn line(&self) -> Line {
+    fn line(&self) -> SshConnection {
         let mut kept = self.line.lock().unwrap_or_else(PoisonError::into_inner);
         let line = kept.take().filter(|line| !line.is_spent());
-        let line = line.unwrap_or_else(|| Line::start((self.dial)(), self.address.dir.clone()));
+        let line = line.unwrap_or_else(|| SshConnection::start((self.dial)(), self.address.dir.clone()));
         kept.insert(line).clone()
     }
 

@@ -62,7 +62,7 @@ pub(super) fn start(address: &SshAddress, credential: &Credential) -> io::Result
         from: Box::new(from),
         to: Box::new(to),
         login: Some(login),
-        last_words: last_words(child).boxed(),
+        stderr_tail: stderr_tail(child).boxed(),
     })
 }
 
@@ -102,7 +102,7 @@ fn file_option(option: &str, dir: &Path, text: &str) -> io::Result<String> {
 }
 
 /// Returns the tail of the standard error of `ssh` and the remote command.
-async fn last_words(mut child: Child) -> String {
+async fn stderr_tail(mut child: Child) -> String {
     let (mut said, mut step) = (Vec::new(), vec![0; SSH_SAID_BYTES_MAX]);
     while let Some(stderr) = &mut child.stderr
         && let Ok(len @ 1..) = stderr.read(&mut step).await

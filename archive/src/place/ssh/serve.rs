@@ -13,7 +13,7 @@ use tokio::io::{AsyncRead, AsyncWrite, BufReader};
 
 use super::wire::{self, Frame, Op, Request, invalid};
 use crate::limits::PLACE_CALLS_AT_ONCE;
-use crate::place::pulse::Pulse;
+use crate::place::pulse::IdleTimer;
 use crate::place::{Dir, Place, PlaceError, PlaceErrorKind};
 
 /// Serves a directory until `from` ends.
@@ -26,7 +26,7 @@ pub async fn serve(
     from: impl AsyncRead + Send + Unpin,
     mut to: impl AsyncWrite + Unpin,
 ) -> io::Result<()> {
-    let (root, mut from, pulse) = (absolute(dir)?, BufReader::new(from), &Pulse::new());
+    let (root, mut from, pulse) = (absolute(dir)?, BufReader::new(from), &IdleTimer::new());
     wire::greet(&mut to).await?;
     wire::expect_greeting(&mut from).await?;
     let Some(first) = Frame::read(&mut from, pulse).await? else {

@@ -17,7 +17,7 @@ use minicbor::{Decode, Decoder, Encode};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_STEP_BYTES, SSH_HEAD_BYTES_MAX};
-use crate::place::pulse::Pulse;
+use crate::place::pulse::IdleTimer;
 use crate::place::{Listing, PlaceError, PlaceErrorKind, Stored, Verb};
 
 pub(in crate::place) const GREETING: &[u8; 16] = b"holdfast place\n\x01";
@@ -147,7 +147,10 @@ impl Frame {
     }
 
     /// Reads the next frame; `None` if the stream ends before it. Memory grows only as bytes arrive. Not cancel safe.
-    pub(in crate::place) async fn read(from: &mut (impl AsyncRead + Unpin), pulse: &Pulse) -> io::Result<Option<Self>> {
+    pub(in crate::place) async fn read(
+        from: &mut (impl AsyncRead + Unpin),
+        pulse: &IdleTimer,
+    ) -> io::Result<Option<Self>> {
         let mut number = [0; 4];
         if from.read(&mut number[..1]).await? == 0 {
             return Ok(None);
@@ -170,7 +173,11 @@ impl Frame {
     }
 
     /// Sends it. Not cancel safe.
-    pub(in crate::place) async fn write(&self, to: &mut (impl AsyncWrite + Unpin), pulse: &Pulse) -> io::Result<()> {
+    pub(in crate::place) async fn write(
+        &self,
+        to: &mut (impl AsyncWrite + Unpin),
+        pulse: &IdleTimer,
+    ) -> io::Result<()> {
         let mut front = self.number.to_be_bytes().to_vec();
         for part in [&self.head, &self.body] {
             front.put_u32(u32::try_from(part.len()).map_err(|_| invalid("a frame is too large"))?);

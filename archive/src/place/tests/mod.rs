@@ -94,7 +94,10 @@ async fn assert_conforms(place: &dyn Place) {
             place.delete(name).await,
         ];
         for outcome in outcomes {
-            assert!(outcome.unwrap_err().text.contains("no name in an archive"), "{name}");
+            assert!(
+                outcome.unwrap_err().text.contains("invalid archive file name"),
+                "{name}"
+            );
         }
     }
 }

@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep};
 
 use super::*;
 use crate::limits::{LINE_SILENT_MAX, LINE_STEP_BYTES, SSH_AGAIN_AFTER};
-use crate::place::pulse::Pulse;
+use crate::place::pulse::IdleTimer;
 use crate::place::ssh::wire::{Frame, GREETING, Op, Request, expect_greeting};
 use crate::place::ssh::{Link, Ssh};
 
@@ -35,7 +35,7 @@ fn client<F: Future<Output = String> + Send + 'static>(
             from: Box::new(from),
             to: Box::new(to),
             login: None,
-            last_words: tokio::spawn(server(far)).map(Result::unwrap).boxed(),
+            stderr_tail: tokio::spawn(server(far)).map(Result::unwrap).boxed(),
         })
     };
     (Ssh::over(&address, dial), count)
@@ -99,7 +99,7 @@ async fn a_slow_line_may_take_its_time_and_a_silent_one_may_not() {
     // The server reads one chunk of a request per pause, and then reports success.
     let with_pause = |pause: Duration| {
         client(Path::new("/a"), move |mut far| async move {
-            let (pulse, done) = (Pulse::new(), |number| Frame::new(number, &[0_u8; 0], Bytes::new()));
+            let (pulse, done) = (IdleTimer::new(), |number| Frame::new(number, &[0_u8; 0], Bytes::new()));
             far.write_all(GREETING).await.unwrap();
             expect_greeting(&mut far).await.unwrap();
             Frame::read(&mut far, &pulse).await.unwrap();
@@ -144,7 +144,7 @@ async fn no_request_leaves_the_directory_or_changes_what_an_append_only_server_h
     for name in more.into_iter().chain(NO_NAMES) {
         requests.extend([Op::Create, Op::Read, Op::List, Op::Delete, Op::Sweep, Op::Open].map(|op| (op, name)));
     }
-    let (mut whole, pulse) = (GREETING.to_vec(), Pulse::new());
+    let (mut whole, pulse) = (GREETING.to_vec(), IdleTimer::new());
     for (number, (op, name)) in (0..).zip(&requests) {
         let (op, name, range) = (*op, (*name).to_owned(), Some((0, u64::MAX)));
         let frame = Frame::new(number, &Request { op, name, range }, "x".into());

@@ -30,7 +30,7 @@ fn back_up(cluster: &Cluster) -> String {
 /// Recovers as an administrator who has also lost the recovery key.
 pub(super) fn on_one_node_with_the_backup_key(cluster: &mut Cluster) {
     let place = back_up(cluster);
-    let key = cluster.burn_down(1, 3).join("admin/backup.key");
+    let key = cluster.destroy_all_nodes(1, 3).join("admin/backup.key");
     cluster.start_demo_with(&["--restore-from", &place, "--key", text(&key)]);
     assert!(cluster.said("recovery key").contains("shown this once"));
 }
@@ -109,7 +109,7 @@ fn a_cluster_comes_back_from_its_backup_and_the_recovery_key_and_sends_nothing_t
     done(&cluster.tool(&["queue", "retry", "1@demo.test"]));
     assert_eq!(relay.arrivals_with(1), [(1, 1)]);
 
-    let former = cluster.burn_down(2, 2);
+    let former = cluster.destroy_all_nodes(2, 2);
     relay_to(&cluster, relay.port);
     let restore = ["backup", "restore", &place, "--cluster", "--at", &moment];
     done(&cluster.tool_reading(&recorded.recovery_key, &restore));

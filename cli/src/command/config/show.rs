@@ -197,7 +197,8 @@ fn limits_of(program: &Path) -> anyhow::Result<(String, Vec<LimitRow>)> {
             String::from_utf8_lossy(&output.stderr)
         );
     }
-    let limits = serde_json::from_slice(&output.stdout).with_context(|| format!("parse the output of {shown} --limits"))?;
+    let limits =
+        serde_json::from_slice(&output.stdout).with_context(|| format!("parse the output of {shown} --limits"))?;
     Ok((shown.to_string(), limits))
 }
 

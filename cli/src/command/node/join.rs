@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use crate::admin_client::AdminClient;
 use crate::command::Global;
-use crate::command::ca::{Kept, no_node};
+use crate::command::ca::{AuthorityData, no_node};
 use crate::command::machines::{ask_others, learn};
 use crate::found::Joining;
 
@@ -105,7 +105,7 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
     // Check before prompting for the recovery key, or reporting that existing files are ready.
     ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
     if prepared.is_none() {
-        let kept = Kept::find(global, &config, None)?;
+        let kept = AuthorityData::find(global, &config, None)?;
         joining.write(&call.node, &config, (&kept.plan, &inventory), &kept.authority()?)?;
     }
     let entered = ask_others(global, &client, name, &call);

@@ -315,7 +315,7 @@ mod tests {
         let error = readiness(&without_n3, "n2", RESTARTED_WITHIN, false)
             .unwrap_err()
             .to_string();
-        assert!(error.starts_with("n2 was not restarted: first put in order"), "{error}");
+        assert!(error.starts_with("n2 was not restarted: first fix"), "{error}");
     }
 
     #[test]

@@ -13,7 +13,7 @@ use cluster_config::{ClusterConfig, Inventory, NodeConfig, PLAN_FILE, ShelfDir};
 use serde::Serialize;
 
 use crate::command::Global;
-use crate::command::ca::{Kept, no_node};
+use crate::command::ca::{AuthorityData, no_node};
 use crate::found::{self, Lost};
 
 #[derive(Args)]
@@ -54,7 +54,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     let shelves: Vec<&ShelfDir> = shelves.collect::<anyhow::Result<_>>()?;
     let state_dir = restore.out.as_deref().unwrap_or(&node.state_dir);
     let from = restore.from.as_deref().or_else(|| copy_on_shelf(node));
-    let kept = Kept::find(global, &config, from)?;
+    let kept = AuthorityData::find(global, &config, from)?;
     // Check before prompting for the recovery key.
     let id = kept.node(&restore.node)?;
     // The shelves of a node that was removed while it was down do not record the removal.

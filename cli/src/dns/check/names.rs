@@ -28,7 +28,8 @@ async fn judge(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
     }
     let has_better = !service.floating_addresses.is_empty() || service.zone.is_some() && !site.has_other_records(name);
     if has_better {
-        let why = "the name does not follow the health of the nodes: mail clients hang while one of these machines is silent";
+        let why =
+            "the name does not follow the health of the nodes: mail clients hang while one of these machines is silent";
         return Err(Verdict::Wrong.flaw(format!("plain records for {found}"), why));
     }
     let wanted = dns::addresses(&lasting(site, &service.listeners_of(name)));

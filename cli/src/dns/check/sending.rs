@@ -21,7 +21,7 @@ pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> 
             Data::Ptr(name) => Some(name),
             _ => None,
         }));
-        match sender.ptr_flaw(&names) {
+        match sender.ptr_problem(&names) {
             Some(found) => Err(Verdict::Wrong.flaw(found, format!("{UNUSED}; ask whoever gave you the address"))),
             None if names.len() > 1 => {
                 Err(Verdict::Note.flaw(listed(names), "many receivers look at only one of them"))
@@ -31,7 +31,7 @@ pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> 
     };
     let forward = async {
         let addresses = Vec::from_iter(checker.host(helo).await?.addresses);
-        let flaw = sender.helo_flaw(&addresses);
+        let flaw = sender.helo_problem(&addresses);
         flaw.map_or(Ok(address.clone()), |found| Err(Verdict::Wrong.flaw(found, UNUSED)))
     };
     // Receivers use this record for mail with a null sender (RFC 7208 section 2.4).

@@ -11,7 +11,7 @@ use crate::dns::resolver::Dns;
 use crate::dns::{Data, reverse_name};
 
 /// A documentation address that no site has (RFC 5737).
-const STRANGER: IpAddr = IpAddr::V4(Ipv4Addr::new(203, 0, 113, 254));
+const UNRELATED_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(203, 0, 113, 254));
 
 /// The result of an SPF record for a client.
 pub(super) enum Decision {
@@ -28,7 +28,7 @@ pub(super) async fn decide(
     sender: Option<&Sender>,
 ) -> Result<Decision, Flaw> {
     let asking = spf::Sender {
-        client: sender.map_or(STRANGER, |sender| sender.public),
+        client: sender.map_or(UNRELATED_ADDRESS, |sender| sender.public),
         hello: sender.map_or("stranger.invalid", |sender| sender.helo.as_str()),
         local: "postmaster",
         domain: name,

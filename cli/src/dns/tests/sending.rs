@@ -1,7 +1,7 @@
 //! Tests of the records that outgoing mail needs.
 
 use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
-use cluster_config::sending::{Algorithm, Exits, NO_KEY, Sender, Signatures, dkim_name, selectors};
+use cluster_config::sending::{Algorithm, NO_KEY, OutboundRoutes, Sender, Signatures, dkim_name, selectors};
 
 use super::*;
 use crate::dns::Sending;
@@ -37,7 +37,7 @@ fn sending_site(line: &str) -> Site {
     let mut site = site(line);
     site.domains.remove(0);
     site.sending = Some(Sending {
-        exits: Exits {
+        exits: OutboundRoutes {
             senders: ["192.0.2.7", "2001:db8::7"].map(sender).into(),
             has_smarthost: false,
             signatures: Signatures::Both,
@@ -284,7 +284,7 @@ fn spf_is_evaluated_for_each_sender_address() {
 #[test]
 fn with_a_smarthost_only_the_form_of_spf_can_be_known() {
     let mut site = sending_site(FLOATING);
-    site.sending.as_mut().unwrap().exits = Exits {
+    site.sending.as_mut().unwrap().exits = OutboundRoutes {
         senders: Vec::new(),
         has_smarthost: true,
         signatures: Signatures::Both,

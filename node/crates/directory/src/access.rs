@@ -30,7 +30,7 @@ pub(super) fn announce(txn: &mut StateTxn<'_>, account: AccountId) {
 
 /// An item of the [`AccessFeed`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AccessNews {
+pub enum AccessUpdate {
     /// This account was disabled or removed, or its credentials changed.
     Account(AccountId),
     /// Events may have been missed: recheck every account.
@@ -53,12 +53,12 @@ impl Directory {
 
 impl AccessFeed {
     /// Returns the next update; `None` once the node shuts down. Cancel safe.
-    pub async fn next(&mut self) -> Option<AccessNews> {
+    pub async fn next(&mut self) -> Option<AccessUpdate> {
         Some(match self.feed.next().await? {
-            FeedEvent::Lagged => AccessNews::Anything,
+            FeedEvent::Lagged => AccessUpdate::Anything,
             // An unreadable event from a newer program still means that something changed.
             FeedEvent::Event { event, .. } => record::open::<AccessEvent>(&event)
-                .map_or(AccessNews::Anything, |event| AccessNews::Account(event.account)),
+                .map_or(AccessUpdate::Anything, |event| AccessUpdate::Account(event.account)),
         })
     }
 }

@@ -502,5 +502,5 @@ fn a_namer_that_changes_its_mind_leaves_no_row_behind() {
         let expected: Vec<_> = target.iter().map(|target| key::named(target, 3, "")).collect();
         assert_eq!(left, expected);
     }
-    assert!(naming::ensure_unnamed(&replica.view(), &Target::Account(bob)).is_ok());
+    assert!(naming::ensure_unreferenced(&replica.view(), &Target::Account(bob)).is_ok());
 }

@@ -32,7 +32,7 @@ mod histories;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 
-pub use access::{AccessFeed, AccessNews};
+pub use access::{AccessFeed, AccessUpdate};
 pub use command::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, Announce,
     BeginErasure, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, FirstPolicy,
@@ -46,7 +46,7 @@ pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveSh
 pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
 pub use command::{
-    BackupNews, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
+    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
 };
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{CountListHits, RemoveListRule, SetListRule};

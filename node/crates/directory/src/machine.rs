@@ -48,7 +48,7 @@ impl StateMachine for DirectoryMachine {
         Ok(Vec::new())
     }
 
-    fn first_when_alone(&self, replica: ReplicaId) -> Option<Bytes> {
+    fn first_after_recovery(&self, replica: ReplicaId) -> Option<Bytes> {
         let command = DirectoryCommand::from(GoOnFrom { replica });
         Some(record::seal(&command).into())
     }

@@ -19,7 +19,7 @@ const VALUE: &[u8] = &[1];
 
 /// The source of a reference to a target. The numbers of the kinds are stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Namer<'a> {
+pub(super) enum Referrer<'a> {
     Alias(&'a Address),
     CatchAll(&'a Domain),
     Postmaster,
@@ -31,7 +31,7 @@ const CATCH_ALL: u8 = 2;
 const POSTMASTER: u8 = 3;
 const FORWARDING: u8 = 4;
 
-impl Namer<'_> {
+impl Referrer<'_> {
     fn row(&self, target: &Target) -> Vec<u8> {
         match self {
             Self::Alias(address) => key::named(target, ALIAS, &address.to_string()),
@@ -43,7 +43,7 @@ impl Namer<'_> {
 }
 
 /// Replaces the references of `namer` to `before` with references to `after`.
-pub(super) fn rename(txn: &mut StateTxn<'_>, namer: &Namer<'_>, before: &[Target], after: &[Target]) {
+pub(super) fn rename(txn: &mut StateTxn<'_>, namer: &Referrer<'_>, before: &[Target], after: &[Target]) {
     for target in before {
         txn.delete(namer.row(target));
     }
@@ -89,7 +89,7 @@ pub(super) fn settle_member(rows: &dyn Rows, target: &Target) -> Result<Target, 
 }
 
 /// Fails if anything refers to `target`.
-pub(super) fn ensure_unnamed(rows: &dyn Rows, target: &Target) -> Result<(), Refused> {
+pub(super) fn ensure_unreferenced(rows: &dyn Rows, target: &Target) -> Result<(), Refused> {
     let prefix = key::naming(target);
     let Some(row) = rows::first_key(rows, &prefix)? else {
         return Ok(());

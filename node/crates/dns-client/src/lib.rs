@@ -106,7 +106,7 @@ impl Client {
             let mut in_flight = self.0.in_flight();
             let running = in_flight.get(&question).and_then(WeakShared::upgrade);
             running.unwrap_or_else(|| {
-                let flight = Flight(self.0.clone(), question.clone());
+                let flight = InFlightQuery(self.0.clone(), question.clone());
                 let shared = async move { flight.run().await }.boxed().shared();
                 in_flight.extend(shared.downgrade().map(|weak| (question, weak)));
                 shared
@@ -123,9 +123,9 @@ impl Inner {
 }
 
 /// A query in flight. It is removed from the table when it is answered, or when its last caller is cancelled.
-struct Flight(Arc<Inner>, Question);
+struct InFlightQuery(Arc<Inner>, Question);
 
-impl Flight {
+impl InFlightQuery {
     /// Queries the first servers concurrently, then one more after each failure and each [`DNS_NEXT_SERVER_DELAY`].
     async fn run(&self) -> Outcome {
         let config = &self.0.config;
@@ -162,7 +162,7 @@ impl Flight {
     }
 }
 
-impl Drop for Flight {
+impl Drop for InFlightQuery {
     fn drop(&mut self) {
         self.0.in_flight().remove(&self.1);
     }

@@ -47,7 +47,7 @@ pub struct Rules {
     pub auth_failures_max: u32,
     /// Whether the protocol allows unsolicited replies between commands. If not, a locked-out client is notified at its next
     /// command.
-    pub speaks_unasked: bool,
+    pub allows_unsolicited: bool,
 }
 
 /// The state of one connection, generic over the protocol's events `E`, questions `Q` and bodies `B`.
@@ -69,7 +69,7 @@ pub struct Lines<E, Q, B> {
     /// When the line or the body that is being read began.
     begun: Instant,
     /// When input was last received.
-    heard: Instant,
+    last_input_at: Instant,
     errors: u32,
     unknown_commands: u32,
     auth_failures: u32,
@@ -162,7 +162,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             output: BytesMut::new(),
             mechanisms: &[],
             begun: now,
-            heard: now,
+            last_input_at: now,
             errors: 0,
             unknown_commands: 0,
             auth_failures: 0,
@@ -191,7 +191,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             if self.input.is_empty() && !self.is_in_body() {
                 self.begun = now;
             }
-            self.heard = now;
+            self.last_input_at = now;
             self.input.extend_from_slice(&bytes[..taken]);
         }
         taken
@@ -258,7 +258,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         if self.is_stopping {
             return Some(Read::Close(Cause::ShuttingDown));
         }
-        if self.is_locked_out && self.rules.speaks_unasked {
+        if self.is_locked_out && self.rules.allows_unsolicited {
             return Some(Read::Close(Cause::LockedOut));
         }
         if self.input.is_empty() {
@@ -280,7 +280,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             return self.skip(fault);
         };
         let mut line = self.input.split_to(end + 1);
-        self.begun = self.heard;
+        self.begun = self.last_input_at;
         if self.is_locked_out {
             return Some(Read::Close(Cause::LockedOut));
         }
@@ -310,7 +310,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         let skipped = match memmem::find(&self.input, b"\r\n") {
             Some(end) => {
                 self.mode = Mode::Command;
-                self.begun = self.heard;
+                self.begun = self.last_input_at;
                 self.urgent = fault.map(Read::Fault);
                 end + 2
             }
@@ -343,7 +343,7 @@ impl<E, Q, B> Lines<E, Q, B> {
 
     /// Switches from lines to `body`.
     pub fn begin_body(&mut self, body: B) {
-        self.begun = self.heard;
+        self.begun = self.last_input_at;
         self.mode = Mode::Body(body);
     }
 
@@ -351,7 +351,7 @@ impl<E, Q, B> Lines<E, Q, B> {
     pub fn end_body(&mut self) -> Option<B> {
         match std::mem::replace(&mut self.mode, Mode::Command) {
             Mode::Body(body) => {
-                self.begun = self.heard;
+                self.begun = self.last_input_at;
                 Some(body)
             }
             mode => {
@@ -383,7 +383,7 @@ impl<E, Q, B> Lines<E, Q, B> {
             return Err(WrongAnswer);
         }
         self.mode = Mode::Command;
-        (self.heard, self.begun) = (now, now);
+        (self.last_input_at, self.begun) = (now, now);
         Ok(())
     }
 

@@ -44,7 +44,7 @@ impl SentDate {
     /// Parses the value of a Date field. Returns `None` if it has no valid date.
     #[must_use]
     pub fn parse(value: &[u8]) -> Option<Self> {
-        let mut draft = Draft::default();
+        let mut draft = DateFields::default();
         let mut plain = without_comments(value);
         if !plain.is_ascii() || plain.contains(&b'?') {
             let text = fold(&decode_text(&plain)).replace(is_combining_mark, "");
@@ -127,7 +127,7 @@ pub fn day_number(year: u16, month: u8, day: u8) -> Option<i64> {
 }
 
 #[derive(Default)]
-struct Draft {
+struct DateFields {
     day: Option<u8>,
     month: Option<u8>,
     year: Option<u16>,
@@ -136,7 +136,7 @@ struct Draft {
     zone_minutes: Option<i16>,
 }
 
-impl Draft {
+impl DateFields {
     fn number<'a>(&mut self, bytes: &'a [u8]) -> Option<&'a [u8]> {
         let (number, digits, rest) = take_number(bytes)?;
         let is_time = match rest {

@@ -66,7 +66,7 @@ pub(crate) struct HeaderDraft {
 }
 
 /// The result of parsing a complete header.
-pub(crate) struct Settled {
+pub(crate) struct ParsedHeader {
     pub(crate) kind: PartKind,
     pub(crate) mime: MimeFields,
     pub(crate) envelope: Option<Box<Envelope>>,
@@ -127,7 +127,7 @@ impl HeaderDraft {
 
     /// Determines the kind of the part. In a digest, a part without Content-Type is a message (RFC 2046 5.1.5). A container is
     /// treated as text if the limits allow no more parts (`room` is false), and so is a multipart without a usable boundary.
-    pub(crate) fn settle(self, in_digest: bool, room: bool, opens_global: bool) -> Settled {
+    pub(crate) fn settle(self, in_digest: bool, room: bool, opens_global: bool) -> ParsedHeader {
         let Self {
             mut mime,
             has_content_type,
@@ -164,7 +164,7 @@ impl HeaderDraft {
             kind = PartKind::Text;
             become_text(&mut mime);
         }
-        Settled {
+        ParsedHeader {
             kind,
             mime,
             envelope,

@@ -65,7 +65,7 @@ impl StateMachine for MailMachine {
         Ok(live)
     }
 
-    fn first_when_alone(&self, _: ReplicaId) -> Option<Bytes> {
+    fn first_after_recovery(&self, _: ReplicaId) -> Option<Bytes> {
         Some(codec::seal(&AnyCommand::from(GoOn)).into())
     }
 }

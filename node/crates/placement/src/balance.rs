@@ -19,12 +19,12 @@ use mail_model::{GroupId, NodeId, ShelfId};
 use crate::assignment::{Assignment, Groups, ReplicaPlace};
 use crate::leaders::leader_of;
 use crate::limits::NODES_APART_PERCENT_MAX;
-use crate::scene::{Move, Neighbours, Scene, Use, Why};
-use crate::spots::{Spot, price};
+use crate::scene::{Move, Neighbours, PlacementView, Use, Why};
+use crate::spots::{ShelfSite, price};
 
 /// Yields the moves, the most useful first. Each move assumes the ones before it.
 pub(crate) struct Balance<'a> {
-    scene: &'a Scene<'a>,
+    scene: &'a PlacementView<'a>,
     groups: Groups,
     /// The groups that have a replica on each shelf. Drained shelves are left out, here and in `nodes`.
     held: BTreeMap<ShelfId, BTreeSet<GroupId>>,
@@ -75,7 +75,7 @@ impl Iterator for Balance<'_> {
 
 impl<'a> Balance<'a> {
     /// `groups` has one row for each member, as [`crate::forecast::settled`] makes them.
-    pub(crate) fn new(scene: &'a Scene<'a>, mut groups: Groups) -> Self {
+    pub(crate) fn new(scene: &'a PlacementView<'a>, mut groups: Groups) -> Self {
         groups.values_mut().for_each(|rows| rows.retain(|row| !row.retired));
         let mut balance = Self {
             scene,
@@ -101,7 +101,7 @@ impl<'a> Balance<'a> {
     }
 
     /// Moves one of two replicas of the system group on one node to a node that has none.
-    fn part_system_group(&mut self) -> Option<(Assignment, &'a Spot)> {
+    fn part_system_group(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         let rows = self
             .groups
             .get(&GroupId::SYSTEM)
@@ -117,18 +117,18 @@ impl<'a> Balance<'a> {
         found
     }
 
-    fn even_out(&mut self) -> Option<(Assignment, &'a Spot)> {
+    fn even_out(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         let has_skipped = !self.stuck.is_empty();
-        let found = self.relieve_dearest();
+        let found = self.relieve_most_loaded();
         if found.is_some() || !has_skipped {
             return found;
         }
         self.stuck.clear();
         self.offer_all();
-        self.relieve_dearest()
+        self.relieve_most_loaded()
     }
 
-    fn relieve_dearest(&mut self) -> Option<(Assignment, &'a Spot)> {
+    fn relieve_most_loaded(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         loop {
             let cheapest = self.takers.first()?;
             let giver = *self.givers.last().filter(|giver| giver.gains_by(cheapest))?;
@@ -141,7 +141,7 @@ impl<'a> Balance<'a> {
     }
 
     /// The best move from one shelf.
-    fn relieve(&self, giver: &Offer) -> Option<(Assignment, &'a Spot)> {
+    fn relieve(&self, giver: &Offer) -> Option<(Assignment, &'a ShelfSite)> {
         let here = self.scene.spot(giver.shelf)?;
         let replicas = self.held[&giver.shelf].iter().filter_map(|group| {
             let rows = &self.groups[group];
@@ -168,7 +168,7 @@ impl<'a> Balance<'a> {
     }
 
     /// How much a move worsens the balance of leaders across nodes. A negative value is an improvement.
-    fn leader_cost(&self, from: &Assignment, to: &Spot) -> i128 {
+    fn leader_cost(&self, from: &Assignment, to: &ShelfSite) -> i128 {
         let rows = &self.groups[&from.group];
         let mut moved = rows.clone();
         relocate(&mut moved, from, to.place());
@@ -213,7 +213,7 @@ impl<'a> Balance<'a> {
     /// Adds a node's shelves to `givers` and `takers` at their current prices, or removes them.
     fn offer(&mut self, node: NodeId, is_in: bool) {
         let Some(node) = self.nodes.get(&node) else { return };
-        for &Spot { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.scene.spot(*shelf)) {
+        for &ShelfSite { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.scene.spot(*shelf)) {
             let replicas = self.held[&shelf].len() as u64;
             let offer = |more| Offer {
                 shelf_price: price(replicas + more, weight.into()),
@@ -229,7 +229,7 @@ impl<'a> Balance<'a> {
 }
 
 /// A move that makes voters safer is not a balancing move. It is [`Why::Crowded`] and never waits.
-fn is_as_safe(beside: &Neighbours<'_>, here: &Spot, there: &Spot) -> bool {
+fn is_as_safe(beside: &Neighbours<'_>, here: &ShelfSite, there: &ShelfSite) -> bool {
     let (here, there) = (beside.risk(here), beside.risk(there));
     there.voters == here.voters && there <= here
 }

@@ -9,7 +9,7 @@ use crate::balance::{Balance, relocate};
 use crate::limits::FORECAST_ROUNDS_MAX;
 use crate::pace::Wait;
 use crate::planner::balance_waits;
-use crate::scene::{Loads, Move, Scene, Use, Why};
+use crate::scene::{Loads, Move, PlacementView, Use, Why};
 use crate::situation::Situation;
 use crate::succession::seats;
 
@@ -60,7 +60,7 @@ impl Situation<'_> {
         open.for_each(|(_, found)| *found = Use::WasFilling);
         let (mut moves, mut homeless) = (Vec::new(), Vec::new());
         for _ in 0..FORECAST_ROUNDS_MAX {
-            let scene = Scene::new(self.spots, &groups, &uses);
+            let scene = PlacementView::new(self.spots, &groups, &uses);
             let mut plan = scene.needed_up_to(&BTreeSet::new(), usize::MAX);
             if plan.moves.is_empty() {
                 plan.moves.extend(Balance::new(&scene, groups.clone()));
@@ -128,7 +128,7 @@ impl Situation<'_> {
             .iter()
             .map(|(group, rows)| (*group, arrived(rows)))
             .collect();
-        let scene = Scene::new(self.spots, &groups, &uses);
+        let scene = PlacementView::new(self.spots, &groups, &uses);
         let (mut forecast, loads) = (DrainForecast::default(), Loads::of(&groups));
         for row in groups.values().flatten().filter(|row| row.place.shelf == shelf) {
             match scene.place_for(row, Why::Drained, &loads) {

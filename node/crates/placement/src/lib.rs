@@ -48,7 +48,7 @@ pub use seating::{
     wanted_votes,
 };
 pub use situation::{Condition, Drain, Situation};
-pub use spots::{Labels, Spot, place, replication_default};
+pub use spots::{Labels, ShelfSite, place, replication_default};
 pub use succession::{
     LocalStep, OnShelf, group_plan, is_in_motion, is_whole, local_steps, may_retire, seats, vacancies, wanted_members,
 };

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::assignment::ReplicaPlace;
 use crate::forecast::{UnderWay, under_way};
 use crate::limits::{ARRIVING_PER_SHELF_MAX, FAST_MOVES_PER_NODE_MAX, NORMAL_MOVES_PER_NODE_MAX};
-use crate::scene::{Move, Scene, Use};
+use crate::scene::{Move, PlacementView, Use};
 use crate::succession::is_in_motion;
 
 /// The speed of a rebalance. It is stored, so its CBOR indices never change.
@@ -55,7 +55,7 @@ struct Traffic {
 
 impl Pace {
     /// Returns the longest prefix of `moves` that may start now. Later moves depend on earlier ones, so none is skipped.
-    pub(crate) fn admit(self, scene: &Scene<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
+    pub(crate) fn admit(self, scene: &PlacementView<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
         let mut traffic = Traffic::default();
         for UnderWay { group, from, to } in under_way(scene.groups) {
             traffic.add(group, [from.unwrap_or(to), to]);

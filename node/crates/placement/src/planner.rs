@@ -1,4 +1,4 @@
-//! Plans successors over time. Tracks how long shelves have been unavailable or full, and asks [`Scene`] for required moves. If
+//! Plans successors over time. Tracks how long shelves have been unavailable or full, and asks [`PlacementView`] for required moves. If
 //! there are none, it asks [`Balance`].
 //!
 //! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has it.
@@ -17,7 +17,7 @@ use crate::limits::{
 use crate::pace::{Pace, Wait};
 use crate::rebalance::{Rebalance, RebalanceState, Steer};
 use crate::room::Room;
-use crate::scene::{Move, Scene, Use};
+use crate::scene::{Move, PlacementView, Use};
 use crate::situation::{Condition, Situation};
 use crate::succession::{is_whole, vacancies};
 
@@ -157,7 +157,7 @@ impl Planner {
     }
 
     /// Returns the balancing moves to start now and the resulting change of the rebalance state.
-    fn balance(&self, scene: &Scene<'_>, is_whole: bool, now: Duration) -> (Vec<Move>, Option<Steer>) {
+    fn balance(&self, scene: &PlacementView<'_>, is_whole: bool, now: Duration) -> (Vec<Move>, Option<Steer>) {
         let Rebalance {
             state, pace, since_ms, ..
         } = self.rebalance;
@@ -208,7 +208,7 @@ impl Planner {
     }
 
     /// Incomplete successors whose shelves became unavailable or ran out of space.
-    fn abandoned(&self, scene: &Scene<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
+    fn abandoned(&self, scene: &PlacementView<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
         let lasts = |since: Option<&Duration>| since.is_some_and(|at| now >= *at + ARRIVAL_STOPPED_MAX);
         let with_reason = |row: &Assignment| {
             if lasts(self.away_since.get(&row.place.shelf)) {

@@ -14,7 +14,7 @@ use mail_model::{ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
 use crate::limits::ARRIVING_PER_SHELF_MAX;
-use crate::spots::{Shared, Spot, place_one};
+use crate::spots::{Shared, ShelfSite, place_one};
 use crate::succession::{is_in_motion, seats};
 
 /// How placement may use a shelf.
@@ -73,16 +73,16 @@ pub struct Move {
 }
 
 /// The view of the cluster used for placement decisions.
-pub(crate) struct Scene<'a> {
+pub(crate) struct PlacementView<'a> {
     /// Every shelf, with its failure domains.
-    pub(crate) spots: &'a [Spot],
+    pub(crate) spots: &'a [ShelfSite],
     pub(crate) groups: &'a Groups,
     /// The use of each shelf. Missing shelves count as closed.
     pub(crate) uses: &'a BTreeMap<ShelfId, Use>,
     /// The shelves grouped by kind. Shelves of one kind have the same node and labels, so they are equally safe.
-    kinds: Vec<Vec<&'a Spot>>,
+    kinds: Vec<Vec<&'a ShelfSite>>,
     /// Each shelf with the index of its kind.
-    by_shelf: BTreeMap<ShelfId, (&'a Spot, usize)>,
+    by_shelf: BTreeMap<ShelfId, (&'a ShelfSite, usize)>,
 }
 
 /// The result of planning.
@@ -103,11 +103,11 @@ pub(crate) struct Risk {
 }
 
 /// The shelves of the other replicas of a group, as one replica sees them. The flag says that both replicas vote.
-pub(crate) struct Neighbours<'a>(Vec<(&'a Spot, bool)>);
+pub(crate) struct Neighbours<'a>(Vec<(&'a ShelfSite, bool)>);
 
 impl Neighbours<'_> {
     /// The risk of the replica if it were on `spot`.
-    pub(crate) fn risk(&self, spot: &Spot) -> Risk {
+    pub(crate) fn risk(&self, spot: &ShelfSite) -> Risk {
         let voters = self.0.iter().filter(|(_, both_vote)| *both_vote);
         Risk {
             voters: Shared::of(spot, voters.map(|(other, _)| *other)),
@@ -148,9 +148,9 @@ impl Loads {
     }
 }
 
-impl<'a> Scene<'a> {
-    pub(crate) fn new(spots: &'a [Spot], groups: &'a Groups, uses: &'a BTreeMap<ShelfId, Use>) -> Self {
-        let mut kinds: BTreeMap<_, Vec<&Spot>> = BTreeMap::new();
+impl<'a> PlacementView<'a> {
+    pub(crate) fn new(spots: &'a [ShelfSite], groups: &'a Groups, uses: &'a BTreeMap<ShelfId, Use>) -> Self {
+        let mut kinds: BTreeMap<_, Vec<&ShelfSite>> = BTreeMap::new();
         for spot in spots {
             kinds.entry((spot.node, &spot.labels)).or_default().push(spot);
         }
@@ -168,11 +168,11 @@ impl<'a> Scene<'a> {
         }
     }
 
-    pub(crate) fn spot(&self, shelf: ShelfId) -> Option<&'a Spot> {
+    pub(crate) fn spot(&self, shelf: ShelfId) -> Option<&'a ShelfSite> {
         self.spot_and_kind(shelf).map(|(spot, _)| spot)
     }
 
-    pub(crate) fn spot_and_kind(&self, shelf: ShelfId) -> Option<(&'a Spot, usize)> {
+    pub(crate) fn spot_and_kind(&self, shelf: ShelfId) -> Option<(&'a ShelfSite, usize)> {
         self.by_shelf.get(&shelf).copied()
     }
 
@@ -227,7 +227,7 @@ impl<'a> Scene<'a> {
         let (mut groups, mut uses) = (self.groups.clone(), self.uses.clone());
         groups.insert(arriving.group, others);
         uses.insert(arriving.place.shelf, Use::WasFilling);
-        let anew = Scene::new(self.spots, &groups, &uses);
+        let anew = PlacementView::new(self.spots, &groups, &uses);
         let loads = Loads::of(&groups);
         let why = anew.why_leaves(&before);
         let to = why.and_then(|why| anew.place_for(&before, why, &loads));
@@ -298,7 +298,7 @@ impl<'a> Scene<'a> {
         let was_at = from.retired.then_some(from.place.shelf);
         let neighbours = self.beside(from);
         let beside: Vec<ShelfId> = neighbours.0.iter().map(|(spot, _)| spot.shelf).collect();
-        let is_free = |spot: &&Spot| self.may_take(spot.shelf, from, why) && !neighbours.are_on(spot.shelf);
+        let is_free = |spot: &&ShelfSite| self.may_take(spot.shelf, from, why) && !neighbours.are_on(spot.shelf);
         let free = self.spots.iter().filter(is_free);
         let risks: BTreeMap<ShelfId, Risk> = free.map(|spot| (spot.shelf, neighbours.risk(spot))).collect();
         let least = risks.values().min()?;
@@ -339,7 +339,7 @@ impl<'a> Scene<'a> {
         let beside = self.beside(seat);
         let here = beside.risk(spot).voters;
         let safer = self.kinds.iter().filter(|kind| beside.risk(kind[0]).voters < here);
-        let is_free = |to: &&Spot| self.may_take(to.shelf, seat, Why::Crowded) && !beside.are_on(to.shelf);
+        let is_free = |to: &&ShelfSite| self.may_take(to.shelf, seat, Why::Crowded) && !beside.are_on(to.shelf);
         here > Shared::default() && safer.flatten().any(is_free)
     }
 

@@ -6,8 +6,8 @@ use mail_model::ShelfId;
 
 use crate::assignment::Groups;
 use crate::room::Room;
-use crate::scene::{Scene, Use};
-use crate::spots::Spot;
+use crate::scene::{PlacementView, Use};
+use crate::spots::ShelfSite;
 
 /// Where the replicas of a drained shelf may go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ impl Condition {
 /// The cluster at one moment.
 pub struct Situation<'a> {
     /// Every shelf, with its failure domains.
-    pub spots: &'a [Spot],
+    pub spots: &'a [ShelfSite],
     /// Every replica.
     pub groups: &'a Groups,
     /// The condition of each shelf. A missing shelf accepts no replicas.
@@ -57,7 +57,7 @@ pub struct Situation<'a> {
 }
 
 impl Situation<'_> {
-    pub(crate) fn scene<'s>(&'s self, uses: &'s BTreeMap<ShelfId, Use>) -> Scene<'s> {
-        Scene::new(self.spots, self.groups, uses)
+    pub(crate) fn scene<'s>(&'s self, uses: &'s BTreeMap<ShelfId, Use>) -> PlacementView<'s> {
+        PlacementView::new(self.spots, self.groups, uses)
     }
 }

@@ -45,7 +45,7 @@ impl Labels {
 
 /// A shelf as placement sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Spot {
+pub struct ShelfSite {
     /// The node.
     pub node: NodeId,
     /// The shelf, unique in the cluster.
@@ -56,7 +56,7 @@ pub struct Spot {
     pub weight: u32,
 }
 
-impl Spot {
+impl ShelfSite {
     /// Where a replica on this shelf is.
     #[must_use]
     pub fn place(&self) -> ReplicaPlace {
@@ -88,8 +88,8 @@ fn system_voters(nodes: usize, shelves: usize) -> usize {
 ///
 /// With fewer shelves than `replication`, each shelf gets one replica of each group.
 #[must_use]
-pub fn place(spots: &[Spot], groups: u32, replication: usize, next_replica: &mut ReplicaId) -> Vec<GroupPlan> {
-    let mut board = Board::new(spots);
+pub fn place(spots: &[ShelfSite], groups: u32, replication: usize, next_replica: &mut ReplicaId) -> Vec<GroupPlan> {
+    let mut board = LoadTable::new(spots);
     let voters = system_voters(board.nodes.len(), spots.len());
     let mut plans = vec![board.group(GroupId::SYSTEM, voters, true, next_replica)];
     for number in 1..=groups {
@@ -108,13 +108,13 @@ pub(crate) fn price(nth: u64, weight: u64) -> u64 {
 /// shelves that pass `may_take`, and returns `None` if there are none. `carried` gives a shelf's replica count. The shelf
 /// `was_at` takes priority over load, because it may still hold the replica's bodies.
 pub(crate) fn place_one(
-    spots: &[Spot],
+    spots: &[ShelfSite],
     carried: impl Fn(ShelfId) -> u64,
     beside: &[ShelfId],
     was_at: Option<ShelfId>,
-    may_take: impl Fn(&Spot) -> bool,
+    may_take: impl Fn(&ShelfSite) -> bool,
 ) -> Option<ShelfId> {
-    let mut board = Board::new(spots);
+    let mut board = LoadTable::new(spots);
     board.load = spots.iter().map(|spot| carried(spot.shelf)).collect();
     for at in 0..spots.len() {
         board.node_load(at).replicas += board.load[at];
@@ -127,8 +127,8 @@ pub(crate) fn place_one(
 }
 
 /// The shelves and their load so far.
-struct Board<'a> {
-    spots: &'a [Spot],
+struct LoadTable<'a> {
+    spots: &'a [ShelfSite],
     /// Replicas on each shelf.
     load: Vec<u64>,
     /// Groups bootstrapped by each shelf.
@@ -152,8 +152,8 @@ pub(crate) struct Shared {
     links: usize,
 }
 
-impl<'a> Board<'a> {
-    fn new(spots: &'a [Spot]) -> Self {
+impl<'a> LoadTable<'a> {
+    fn new(spots: &'a [ShelfSite]) -> Self {
         let mut nodes: BTreeMap<NodeId, NodeLoad> = BTreeMap::new();
         for spot in spots {
             nodes.entry(spot.node).or_default().weight += u64::from(spot.weight);
@@ -244,9 +244,9 @@ impl<'a> Board<'a> {
 }
 
 impl Shared {
-    pub(crate) fn of<'s>(spot: &Spot, others: impl Iterator<Item = &'s Spot>) -> Self {
+    pub(crate) fn of<'s>(spot: &ShelfSite, others: impl Iterator<Item = &'s ShelfSite>) -> Self {
         let same = |own: &Option<String>, other: &Option<String>| usize::from(own.is_some() && own == other);
-        let with = |other: &Spot| Self {
+        let with = |other: &ShelfSite| Self {
             nodes: usize::from(spot.node == other.node),
             racks: same(&spot.labels.rack, &other.labels.rack),
             enclosures: same(&spot.labels.enclosure, &other.labels.enclosure),

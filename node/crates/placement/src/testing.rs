@@ -6,11 +6,11 @@ use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 
 use crate::balance::Balance;
 use crate::forecast::settled;
-use crate::scene::{Plan, Scene, Use};
-use crate::{Assignment, Condition, Groups, Labels, Move, Situation, Spot, Stage, place};
+use crate::scene::{PlacementView, Plan, Use};
+use crate::{Assignment, Condition, Groups, Labels, Move, ShelfSite, Situation, Stage, place};
 
 pub(crate) struct World {
-    pub(crate) spots: Vec<Spot>,
+    pub(crate) spots: Vec<ShelfSite>,
     pub(crate) groups: Groups,
     pub(crate) uses: BTreeMap<ShelfId, Use>,
 }
@@ -19,7 +19,7 @@ impl World {
     /// A newly bootstrapped cluster with the given number of shelves per node.
     pub(crate) fn of(shelves: &[u8]) -> Self {
         let on_node = |(node, shelves): (u8, &u8)| {
-            let spot = move |shelf| Spot {
+            let spot = move |shelf| ShelfSite {
                 node: NodeId([node; 16]),
                 shelf: shelf_id(node, shelf),
                 labels: Labels::default(),
@@ -27,7 +27,7 @@ impl World {
             };
             (0..*shelves).map(spot)
         };
-        let spots: Vec<Spot> = (0..).zip(shelves).flat_map(on_node).collect();
+        let spots: Vec<ShelfSite> = (0..).zip(shelves).flat_map(on_node).collect();
         let plans = place(&spots, 16, 3, &mut ReplicaId(1));
         Self {
             groups: plans
@@ -39,8 +39,8 @@ impl World {
         }
     }
 
-    pub(crate) fn scene(&self) -> Scene<'_> {
-        Scene::new(&self.spots, &self.groups, &self.uses)
+    pub(crate) fn scene(&self) -> PlacementView<'_> {
+        PlacementView::new(&self.spots, &self.groups, &self.uses)
     }
 
     /// The cluster with all shelves healthy except the `odd` ones.

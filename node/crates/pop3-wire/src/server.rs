@@ -40,7 +40,7 @@ static RULES: Rules = Rules {
     unknown_commands_max: UNKNOWN_COMMANDS_MAX,
     auth_failures_max: AUTH_FAILURES_MAX,
     // A client reads an answer only after a command (RFC 1939 3).
-    speaks_unasked: false,
+    allows_unsolicited: false,
 };
 
 /// Whether a message that is being sent needs more bytes.

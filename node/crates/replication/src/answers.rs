@@ -54,7 +54,7 @@ impl<C: GroupTypes> Node<C> {
             RequestRow::RollCall { of } => replicas.answer_roll_call(of),
             RequestRow::Transfer { to, from, leader } => Box::pin(replicas.transfer(to, from, leader)).await,
             RequestRow::LogEnd { of } => replicas.log_end(of).await,
-            RequestRow::Seen { of, are_running } => replicas.say_what_was_seen(&of, are_running).await,
+            RequestRow::Seen { of, are_running } => replicas.answer_seen(&of, are_running).await,
             RequestRow::Digest { of, index } => replicas.digest(of, index).await,
             RequestRow::Admit { of, mark } => replicas.admit(of, &mark).await,
             RequestRow::SnapshotRows { to, .. }

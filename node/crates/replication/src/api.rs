@@ -56,7 +56,7 @@ pub trait StateMachine: Send + Sync + 'static {
 
     /// The payload that a group applies first after it is recovered from `replica` alone. The group may have lost its last
     /// acknowledged entries, and numbers issued in them must not be reused.
-    fn first_when_alone(&self, _replica: ReplicaId) -> Option<Bytes> {
+    fn first_after_recovery(&self, _replica: ReplicaId) -> Option<Bytes> {
         None
     }
 

@@ -30,7 +30,8 @@ pub fn record(kind: u8, bytes: &[u8]) {
 fn twice<R: Record>(bytes: &Bytes) {
     if let Ok(value) = R::from_record(bytes) {
         let once = value.to_record();
-        let again = R::from_record(&once).unwrap_or_else(|error| panic!("failed to decode a re-encoded record: {error}"));
+        let again =
+            R::from_record(&once).unwrap_or_else(|error| panic!("failed to decode a re-encoded record: {error}"));
         assert_eq!(again.to_record(), once);
     }
 }

@@ -56,13 +56,15 @@ pub use api::{
     Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUp, GroupClient, ProposeError,
     QueryReply, ReadError, StateMachine, Token,
 };
-pub use archiving::{Committed, Frozen, Loading, Refounding, Replay, ReplayError, Seeding, Tap, TapError, timeline_of};
-pub use members::{Comparison, MendError, Mending, RecoveryError, Survivor};
+pub use archiving::{
+    Committed, Frozen, Loading, Rebootstrap, Replay, ReplayError, Seeding, Tap, TapError, timeline_of,
+};
+pub use members::{Comparison, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};
 pub use raft::digest::Digest;
 pub use replicas::{ReplicaStatus, StartError, Starting};
-pub use requests::MendPieceError;
+pub use requests::RepairPieceError;
 pub use transport::{Class, Handler, Transport, TransportError};
 pub use types::{GroupTypes, Incarnation, TokioTypes};
 

@@ -16,10 +16,10 @@ use crate::api::{
     StateMachine, Token,
 };
 use crate::archiving::Tap;
-use crate::members::{Comparison, Groups, MendError, Mending, RecoveryError, Survivor};
+use crate::members::{Comparison, Groups, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
 use crate::replicas::{Plans, ReplicaStatus, Replicas, StartError, Starting};
-use crate::requests::{MendPieceError, Requests};
+use crate::requests::{RepairPieceError, Requests};
 use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
 use crate::types::{GroupTypes, Incarnation, ReplicaPlace, TokioTypes};
@@ -99,7 +99,7 @@ impl<C: Runtime> Replicator<C> {
             ..
         } = &*self.node;
         peers.watch_others();
-        replicas.keep_beating();
+        replicas.run_heartbeats();
         groups.watch();
     }
 
@@ -174,13 +174,13 @@ impl<C: Runtime> Replicator<C> {
     ///
     /// # Errors
     /// No other reachable replica has an intact copy, or the write fails.
-    pub async fn mend_piece(
+    pub async fn repair_piece(
         &self,
         replica: ReplicaId,
         index: LogIndex,
         within: Duration,
-    ) -> Result<(), MendPieceError> {
-        self.node.requests.mend_piece(replica, index, within).await
+    ) -> Result<(), RepairPieceError> {
+        self.node.requests.repair_piece(replica, index, within).await
     }
 }
 
@@ -234,8 +234,8 @@ impl<C: Runtime> Replicator<C> {
 
     /// Starts trimming the local replicas' logs to about `keep_bytes` each ([`crate::limits::LOG_KEEP_BYTES`]). The task exits
     /// when the last handle is dropped.
-    pub fn tend_logs(&self, keep_bytes: u64) {
-        self.node.replicas.tend_logs(keep_bytes);
+    pub fn start_log_retention(&self, keep_bytes: u64) {
+        self.node.replicas.start_log_retention(keep_bytes);
     }
 
     /// Whether a replica runs here.
@@ -297,28 +297,28 @@ impl<C: Runtime> Replicator<C> {
 
     /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those permanently.
     /// Call it periodically. It waits for any silent node that is not yet known to be dead.
-    pub async fn end_given_up(&self) {
+    pub async fn stop_retired(&self) {
         self.node.replicas.end_retired().await;
     }
 
     /// Takes the next step towards `wanted` if this node leads the group. `wanted` must have voters. Call it until it returns
-    /// [`Mending::Done`]. It may take a few seconds, and a step that timed out may still take effect.
+    /// [`MemberProgress::Done`]. It may take a few seconds, and a step that timed out may still take effect.
     ///
     /// Voters change only if `is_current` confirms that the directory still wants the change. `is_current` must start its read
     /// when it is first polled.
     ///
     /// # Errors
     /// The step failed.
-    pub async fn mend_members(
+    pub async fn reconcile_members(
         &self,
         group: GroupId,
         wanted: &Members,
         is_current: impl Future<Output = bool>,
-    ) -> Result<Mending, MendError> {
-        self.node.groups.mend_members(group, wanted, is_current).await
+    ) -> Result<MemberProgress, MemberChangeError> {
+        self.node.groups.reconcile_members(group, wanted, is_current).await
     }
 
-    /// Like `mend_members`, while two replicas are promoted or demoted. Call it until it returns [`Mending::Voting`].
+    /// Like `reconcile_members`, while two replicas are promoted or demoted. Call it until it returns [`MemberProgress::Voting`].
     ///
     /// # Errors
     /// The step failed.
@@ -327,7 +327,7 @@ impl<C: Runtime> Replicator<C> {
         group: GroupId,
         wanted: &WantedVotes,
         is_current: impl Future<Output = bool>,
-    ) -> Result<Mending, MendError> {
+    ) -> Result<MemberProgress, MemberChangeError> {
         self.node.groups.change_votes(group, wanted, is_current).await
     }
 
@@ -375,8 +375,8 @@ impl<C: Runtime> Replicator<C> {
     ///
     /// # Errors
     /// Its shelf fails, or it does not restart.
-    pub async fn go_on_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
-        C::go_on_alone(&self.node, survivor).await
+    pub async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
+        C::recover_alone(&self.node, survivor).await
     }
 }
 
@@ -392,7 +392,7 @@ impl<C: Runtime> Replicator<C> {
     }
 
     /// Records a level that the cluster has reached.
-    pub fn hear_of_level(&self, mark: &LevelMark) {
+    pub fn record_level(&self, mark: &LevelMark) {
         self.node.replicas.levels.meets_unknown(mark);
     }
 

@@ -24,8 +24,8 @@ pub trait Runtime: GroupTypes {
     /// See [`crate::Replicator::restart_stopped`].
     fn restart_stopped(node: &Node<Self>, shelf: ShelfId) -> BoxFuture<'_, ()>;
 
-    /// See [`crate::Replicator::go_on_alone`].
-    fn go_on_alone<'n>(node: &'n Node<Self>, survivor: &'n Survivor) -> BoxFuture<'n, Result<(), RecoveryError>>;
+    /// See [`crate::Replicator::recover_alone`].
+    fn recover_alone<'n>(node: &'n Node<Self>, survivor: &'n Survivor) -> BoxFuture<'n, Result<(), RecoveryError>>;
 }
 
 macro_rules! compile_for {
@@ -51,11 +51,11 @@ macro_rules! compile_for {
             }
 
             #[inline(never)]
-            fn go_on_alone<'n>(
+            fn recover_alone<'n>(
                 node: &'n Node<Self>,
                 survivor: &'n Survivor,
             ) -> BoxFuture<'n, Result<(), RecoveryError>> {
-                Box::pin(node.groups.go_on_alone(survivor))
+                Box::pin(node.groups.recover_alone(survivor))
             }
         }
     };

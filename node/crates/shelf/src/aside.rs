@@ -30,7 +30,12 @@ fn folder(shelf: &Path) -> io::Result<PathBuf> {
 }
 
 /// Quarantines a damaged blob, if it can be read at all. Returns false for the placeholder of a lost blob ([`piece::lost`]).
-pub(crate) fn keep_damaged(core: &Core, replica: ReplicaId, index: LogIndex, key: &[u8]) -> Result<bool, ShelfError> {
+pub(crate) fn quarantine_blob(
+    core: &Core,
+    replica: ReplicaId,
+    index: LogIndex,
+    key: &[u8],
+) -> Result<bool, ShelfError> {
     let found = core.engine()?.get_unchecked(Column::Blob, key);
     if matches!(&found, Ok(Some(record)) if *record == piece::lost()) {
         return Ok(false);

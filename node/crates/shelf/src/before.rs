@@ -30,7 +30,7 @@ const UNDONE: &str = "db.undone";
 /// Cleans up after an interrupted open.
 pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
     if shelf.join(BEFORE).try_exists()? {
-        return take_back(shelf);
+        return roll_back(shelf);
     }
     remove(shelf, UNFINISHED)?;
     remove(shelf, UNDONE)
@@ -77,7 +77,7 @@ pub(crate) fn forget(shelf: &Path) -> io::Result<()> {
 }
 
 /// Restores the database to its state before the open.
-pub(crate) fn take_back(shelf: &Path) -> io::Result<()> {
+pub(crate) fn roll_back(shelf: &Path) -> io::Result<()> {
     let database = shelf.join(DATABASE);
     remove(shelf, UNFINISHED)?;
     if database.try_exists()? {
@@ -167,7 +167,7 @@ mod tests {
         let dir = shelf();
         assert!(keep(dir.path(), FILES).expect("kept"));
         open_wrongly(dir.path());
-        take_back(dir.path()).expect("taken back");
+        roll_back(dir.path()).expect("taken back");
         assert_unchanged(dir.path());
     }
 

@@ -29,7 +29,7 @@ pub(crate) struct BlobFile {
 
 /// Total and garbage bytes in the blob files of a shelf, and the used and free bytes of its disk.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Held {
+pub(crate) struct BlobUsage {
     pub(crate) all: u64,
     pub(crate) garbage: u64,
     pub(crate) used: u64,
@@ -88,10 +88,10 @@ impl BlobFiles {
     }
 
     /// The sums over all files. Much cheaper than [`BlobFiles::list`].
-    pub(crate) fn held(&self) -> Result<Held, ShelfError> {
+    pub(crate) fn held(&self) -> Result<BlobUsage, ShelfError> {
         let dir = self.db.path();
         let room = statvfs(dir).map_err(|errno| ShelfError::io(&self.label, ASK, dir.display(), &errno.into()))?;
-        Ok(Held {
+        Ok(BlobUsage {
             all: self.number("rocksdb.live-blob-file-size")?,
             garbage: self.number("rocksdb.live-blob-file-garbage-size")?,
             used: room.blocks().saturating_sub(room.blocks_free()) * room.fragment_size(),

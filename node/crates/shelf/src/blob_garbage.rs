@@ -16,7 +16,7 @@ use std::fs::File;
 use std::io;
 use std::time::Instant;
 
-use crate::blob_files::{BlobFile, BlobFiles, Held};
+use crate::blob_files::{BlobFile, BlobFiles, BlobUsage};
 use crate::blob_records::{self, BlobKey};
 use crate::committer::Core;
 use crate::engine::{Column, KeyRange};
@@ -30,7 +30,7 @@ use crate::shelf::Shelf;
 
 /// The result of one collector step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Collected {
+pub enum CollectStep {
     /// There is more to do.
     More,
     /// This piece cannot be read. If the caller replaces it before the next step, its file is deleted with the others.
@@ -84,11 +84,11 @@ impl Collector {
     ///
     /// # Errors
     /// If the shelf is closed or has failed. After any other error, the next call retries the step.
-    pub fn step(&mut self) -> Result<Collected, ShelfError> {
+    pub fn step(&mut self) -> Result<CollectStep, ShelfError> {
         let core = self.shelf.core().clone();
         let engine = core.engine()?;
         let Some(files) = engine.blob_files() else {
-            return Ok(Collected::Idle);
+            return Ok(CollectStep::Idle);
         };
         let Some(round) = &mut self.round else {
             return self.begin_round(files);
@@ -96,13 +96,13 @@ impl Collector {
         if round.keys.len() > 0 {
             let began = Instant::now();
             let (bytes, damaged) = round.copy_page(&core, files)?;
-            self.shelf.keep_pace(began, bytes as u64, self.bytes_per_second)?;
-            return Ok(damaged.map_or(Collected::More, Collected::Damaged));
+            self.shelf.throttle(began, bytes as u64, self.bytes_per_second)?;
+            return Ok(damaged.map_or(CollectStep::More, CollectStep::Damaged));
         }
         match (round.files.last(), round.copied_at) {
             (Some(&number), _) => round.begin_file(keys_of(&core, files, number)?),
             (None, None) => round.copied_at = Some(files.flush().map_err(|error| core.fail(error))?),
-            (None, Some(change)) if files.has_snapshot_before(change)? => return Ok(Collected::Idle),
+            (None, Some(change)) if files.has_snapshot_before(change)? => return Ok(CollectStep::Idle),
             (None, Some(_)) => {
                 if let Some((lowest, highest)) = round.span {
                     engine.reclaim_range(&KeyRange::new(lowest, [&highest[..], &[0]].concat()));
@@ -110,10 +110,10 @@ impl Collector {
                 self.round = None;
             }
         }
-        Ok(Collected::More)
+        Ok(CollectStep::More)
     }
 
-    fn begin_round(&mut self, files: &BlobFiles) -> Result<Collected, ShelfError> {
+    fn begin_round(&mut self, files: &BlobFiles) -> Result<CollectStep, ShelfError> {
         let held = files.held()?;
         let (spare, mut chosen) = (spare(held, self.full_permille), Vec::new());
         if is_worth_it(held.all, held.garbage, spare, self.is_collecting) {
@@ -127,13 +127,13 @@ impl Collector {
         }
         self.is_collecting = !chosen.is_empty();
         if !self.is_collecting {
-            return Ok(Collected::Idle);
+            return Ok(CollectStep::Idle);
         }
         self.round = Some(Round {
             files: chosen,
             ..Round::default()
         });
-        Ok(Collected::More)
+        Ok(CollectStep::More)
     }
 }
 
@@ -194,7 +194,7 @@ fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfEr
 }
 
 /// The bytes of garbage that the disk can afford: the space left until it is `full_permille` full, with a small minimum.
-fn spare(held: Held, full_permille: u32) -> u64 {
+fn spare(held: BlobUsage, full_permille: u32) -> u64 {
     let permille = (held.used + held.free) / 1_000;
     let until_full = (permille * u64::from(full_permille)).saturating_sub(held.used);
     until_full.max(permille * GARBAGE_PERMILLE_MIN)
@@ -246,7 +246,7 @@ mod tests {
     fn garbage_goes_before_it_makes_a_shelf_refuse_mail() {
         let begins = |mail: u64, garbage: u64| {
             let used = mail + garbage;
-            let held = Held {
+            let held = BlobUsage {
                 all: used,
                 garbage,
                 used,

@@ -421,9 +421,9 @@ impl Core {
     }
 
     /// Records that a damaged piece was replaced.
-    pub(crate) fn note_mended(&self, piece: DamagedPiece) {
+    pub(crate) fn note_repaired(&self, piece: DamagedPiece) {
         metrics::counter!("shelf_mended_pieces_total", "shelf" => self.label.name.to_string()).increment(1);
-        self.incidents.note_mended(piece);
+        self.incidents.note_repaired(piece);
     }
 
     /// In a simulation: fails the callbacks of batches that will never be synced.

@@ -157,7 +157,7 @@ fn install(
     for index in entries_after(engine.as_ref(), replica, upto)? {
         let record = match engine.get(Column::Blob, &old.blob(index)) {
             Err(error) if error.class() == ErrorClass::Medium => {
-                aside::keep_damaged(core, replica.id, index, &old.blob(index))?;
+                aside::quarantine_blob(core, replica.id, index, &old.blob(index))?;
                 Some(piece::lost())
             }
             read => read?,

@@ -284,7 +284,7 @@ pub trait Engine: Send + Sync {
 
     /// Drops one file from the page cache, or with `None` as many files as possible `within` that time. The next read then goes
     /// to the disk. Does nothing for an engine without files.
-    fn forget_cached(&self, _file: Option<&str>, _within: Duration) {}
+    fn drop_page_cache(&self, _file: Option<&str>, _within: Duration) {}
 
     /// Reclaims the space of deleted data soon, without waiting for further writes. Returns whether it ran: some calls are
     /// skipped. Does nothing for an engine without files.

@@ -102,7 +102,7 @@ impl Examination {
         identity.any(|finding| matches!(finding.class(), Some(ErrorClass::Refused | ErrorClass::Newer)))
     }
 
-    fn note(&mut self, step: impl Into<String>, outcome: Result<(), Trouble>) {
+    fn note(&mut self, step: impl Into<String>, outcome: Result<(), StepError>) {
         self.findings.push(Finding {
             step: step.into(),
             trouble: outcome.err().map(|trouble| (trouble.class, trouble.detail)),
@@ -110,12 +110,12 @@ impl Examination {
     }
 }
 
-struct Trouble {
+struct StepError {
     class: ErrorClass,
     detail: String,
 }
 
-impl Trouble {
+impl StepError {
     fn link(detail: impl Into<String>) -> Self {
         Self {
             class: ErrorClass::Link,
@@ -124,7 +124,7 @@ impl Trouble {
     }
 }
 
-impl From<io::Error> for Trouble {
+impl From<io::Error> for StepError {
     fn from(error: io::Error) -> Self {
         let class = match error.kind() {
             io::ErrorKind::NotFound => ErrorClass::Link,
@@ -137,7 +137,7 @@ impl From<io::Error> for Trouble {
     }
 }
 
-impl From<ShelfError> for Trouble {
+impl From<ShelfError> for StepError {
     fn from(error: ShelfError) -> Self {
         Self {
             class: error.class(),
@@ -158,7 +158,10 @@ pub fn examine(config: &ShelfConfig) -> Examination {
         thread::sleep(REREAD_PAUSE * 5_u32.pow(again));
         let mut other = examine_once(config);
         if !other.troubled().eq(found.troubled()) {
-            other.note("look again", Err(Trouble::link("the errors differ between examinations")));
+            other.note(
+                "look again",
+                Err(StepError::link("the errors differ between examinations")),
+            );
             return other;
         }
     }
@@ -221,7 +224,7 @@ pub(crate) fn look(config: &ShelfConfig) -> Examination {
     let names = names_twice(&database);
     found.note(
         format!("list {DATABASE} twice"),
-        names.as_ref().map(drop).map_err(|trouble| Trouble {
+        names.as_ref().map(drop).map_err(|trouble| StepError {
             class: trouble.class,
             detail: trouble.detail.clone(),
         }),
@@ -237,7 +240,7 @@ pub(crate) fn look(config: &ShelfConfig) -> Examination {
     found
 }
 
-fn identity_twice(config: &ShelfConfig) -> Result<(), Trouble> {
+fn identity_twice(config: &ShelfConfig) -> Result<(), StepError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     same_twice(&identity::path(&config.dir))?;
     config.check(&label)?;
@@ -257,10 +260,10 @@ pub(crate) fn expect_fine(config: &ShelfConfig) -> Result<(), ShelfError> {
 }
 
 /// Lists a directory twice. Both listings must agree and include CURRENT.
-fn names_twice(database: &Path) -> Result<Vec<String>, Trouble> {
+fn names_twice(database: &Path) -> Result<Vec<String>, StepError> {
     let first = database_files::list_twice(database)?;
     if !first.iter().any(|name| name == CURRENT) {
-        return Err(Trouble::link(format!(
+        return Err(StepError::link(format!(
             "{} names and no {CURRENT} among them",
             first.len()
         )));
@@ -269,10 +272,10 @@ fn names_twice(database: &Path) -> Result<Vec<String>, Trouble> {
 }
 
 /// Checks that the manifest that CURRENT names is listed, and that two reads of it agree.
-fn manifest(database: &Path, names: &[String]) -> Result<(), Trouble> {
+fn manifest(database: &Path, names: &[String]) -> Result<(), StepError> {
     let current = disk_bytes::read(&database.join(CURRENT))?;
     if current != disk_bytes::read(&database.join(CURRENT))? {
-        return Err(Trouble::link(format!("two readings of {CURRENT} differ")));
+        return Err(StepError::link(format!("two readings of {CURRENT} differ")));
     }
     let current = String::from_utf8_lossy(&current);
     let name = current.trim_end();
@@ -280,7 +283,7 @@ fn manifest(database: &Path, names: &[String]) -> Result<(), Trouble> {
         return same_twice(&database.join(name));
     }
     // Both CURRENT and the listing were read twice with the same result, so one of them is damaged.
-    Err(Trouble {
+    Err(StepError {
         class: ErrorClass::Medium,
         detail: format!("{CURRENT} names {name:?}, which is not there"),
     })
@@ -293,18 +296,18 @@ fn logs(database: &Path) -> Vec<String> {
     names
 }
 
-fn same_twice(path: &Path) -> Result<(), Trouble> {
+fn same_twice(path: &Path) -> Result<(), StepError> {
     // Unsynced data would be read from the page cache both times.
     crashsafe::sync_file(path)?;
     if disk_bytes::digest(path)? == disk_bytes::digest(path)? {
         Ok(())
     } else {
-        Err(Trouble::link("two readings differ"))
+        Err(StepError::link("two readings differ"))
     }
 }
 
 /// Writes unique bytes and checks that they read back.
-fn keeps(dir: &Path, file: &str) -> Result<(), Trouble> {
+fn keeps(dir: &Path, file: &str) -> Result<(), StepError> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     let mut written = vec![0; PROBE_BYTES];
     let seed = now.unwrap_or_default().as_nanos().to_le_bytes();
@@ -315,6 +318,6 @@ fn keeps(dir: &Path, file: &str) -> Result<(), Trouble> {
     if read == blake3::hash(&written) {
         Ok(())
     } else {
-        Err(Trouble::link("other bytes came back than were written"))
+        Err(StepError::link("other bytes came back than were written"))
     }
 }

@@ -221,7 +221,7 @@ impl HighWater {
         for place in places {
             let (label, acknowledged, stop) = (label.clone(), acknowledged.clone(), stop.clone());
             let thread = std::thread::Builder::new().name(format!("{}-mark", label.name));
-            let carrier = Carrier {
+            let carrier = MarkWriter {
                 label,
                 place,
                 acknowledged,
@@ -242,14 +242,14 @@ impl Drop for HighWater {
     }
 }
 
-struct Carrier {
+struct MarkWriter {
     label: ShelfLabel,
     place: MarkPlace,
     acknowledged: Arc<AtomicU64>,
     stop: Arc<Stop>,
 }
 
-impl Carrier {
+impl MarkWriter {
     fn run(&self, shelf: ShelfId) {
         let mut carried = None;
         let mut failing = false;

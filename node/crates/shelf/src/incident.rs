@@ -46,7 +46,7 @@ pub enum Reread {
 }
 
 #[derive(Default)]
-struct Kept {
+struct IncidentLog {
     incidents: VecDeque<Incident>,
     mended: VecDeque<SystemTime>,
     /// Damaged pieces in the current page of a scrub, which reports them itself.
@@ -56,11 +56,11 @@ struct Kept {
 /// The incidents of one opening.
 #[derive(Default)]
 pub(crate) struct Incidents {
-    kept: Mutex<Kept>,
+    kept: Mutex<IncidentLog>,
     /// The number of the last one.
     last: watch::Sender<u64>,
     /// Number of repaired pieces that no scrub had found.
-    mended_in_use: watch::Sender<u64>,
+    repaired_in_use: watch::Sender<u64>,
 }
 
 impl Incidents {
@@ -99,16 +99,16 @@ impl Incidents {
         self.kept.lock().scrubbed = damaged.to_vec();
     }
 
-    /// See [`crate::Shelf::mended_in_use`].
-    pub(crate) fn mended_in_use(&self) -> watch::Receiver<u64> {
-        self.mended_in_use.subscribe()
+    /// See [`crate::Shelf::repaired_in_use`].
+    pub(crate) fn repaired_in_use(&self) -> watch::Receiver<u64> {
+        self.repaired_in_use.subscribe()
     }
 
     /// Records that a damaged piece was repaired.
-    pub(crate) fn note_mended(&self, piece: DamagedPiece) {
+    pub(crate) fn note_repaired(&self, piece: DamagedPiece) {
         let mut kept = self.kept.lock();
         if !kept.scrubbed.contains(&piece) {
-            self.mended_in_use.send_modify(|count| *count += 1);
+            self.repaired_in_use.send_modify(|count| *count += 1);
         }
         if kept.mended.len() == MENDED_KEPT {
             kept.mended.pop_front();
@@ -116,13 +116,13 @@ impl Incidents {
         kept.mended.push_back(SystemTime::now());
     }
 
-    /// See [`crate::Shelf::reset_mended`].
-    pub(crate) fn reset_mended(&self) {
+    /// See [`crate::Shelf::reset_repaired`].
+    pub(crate) fn reset_repaired(&self) {
         self.kept.lock().mended.clear();
     }
 
     /// Number of pieces repaired within the last day.
-    pub(crate) fn mended_lately(&self) -> usize {
+    pub(crate) fn repaired_recently(&self) -> usize {
         let kept = self.kept.lock();
         let lately = |at: &&SystemTime| at.elapsed().is_ok_and(|age| age < DAY);
         kept.mended.iter().filter(lately).count()

@@ -37,7 +37,7 @@ pub struct Staging<'s> {
 }
 
 /// A completely staged snapshot. No other snapshot can be staged while it waits to be installed.
-pub struct Gathered {
+pub struct StagedSnapshot {
     store: ReplicaStore,
     generation: Generation,
     is_queued: bool,
@@ -227,12 +227,12 @@ impl Staging<'_> {
     ///
     /// # Errors
     /// An engine error, which fails the shelf.
-    pub fn complete(mut self) -> Result<Gathered, ShelfError> {
+    pub fn complete(mut self) -> Result<StagedSnapshot, ShelfError> {
         let core = &self.store.core;
         core.engine()?.flush_blobs().map_err(|error| core.fail(error))?;
         *self.gathers = None;
         self.store.replica.installs.store(true, Ordering::Release);
-        Ok(Gathered {
+        Ok(StagedSnapshot {
             store: self.store.clone(),
             generation: self.generation,
             is_queued: false,
@@ -240,7 +240,7 @@ impl Staging<'_> {
     }
 }
 
-impl Gathered {
+impl StagedSnapshot {
     /// Makes the staged rows the replica's state, which then reflects the log up to `upto`. Returns immediately. When `done` gets
     /// `Ok`, the switch is durable and new views show it.
     pub fn install(mut self, upto: LogIndex, done: Done) {
@@ -253,7 +253,7 @@ impl Gathered {
     }
 }
 
-impl Drop for Gathered {
+impl Drop for StagedSnapshot {
     fn drop(&mut self) {
         if !self.is_queued {
             self.store.replica.installs.store(false, Ordering::Release);

@@ -90,7 +90,7 @@ mod watch;
 mod write_ahead_log;
 
 #[cfg(feature = "rocksdb")]
-pub use blob_garbage::{Collected, Collector};
+pub use blob_garbage::{CollectStep, Collector};
 pub use bulk::{Bulk, BulkWork};
 pub use committer::Done;
 pub use crashsafe::write_file;
@@ -100,7 +100,7 @@ pub use error::{ErrorClass, ShelfError, ShelfLabel};
 pub use examine::{Examination, Finding, examine, probe};
 pub use identity::{ShelfIdentity, is_reserved, may_reserve, read as read_identity, reserve};
 pub use incident::{Incident, Reread};
-pub use install::{Gathered, Staging};
+pub use install::{StagedSnapshot, Staging};
 pub use level::read_level;
 pub use mem_engine::{Crash, MemDisk, MemEngine, MemFaults, SYNCED_KEPT};
 pub use mismatch::Mismatch;
@@ -109,10 +109,10 @@ pub use open::{Doubtful, Opened, RestartVerdict, ShelfConfig, init, keep_copy, o
 pub use record::ReplicaState;
 #[cfg(feature = "rocksdb")]
 pub use renew::renew;
-pub use replica::{LogBounds, ReplicaStore, StateTurn};
+pub use replica::{LogBounds, ReplicaStore, StateGuard};
 #[cfg(feature = "rocksdb")]
 pub use rocks_engine::{RocksEngine, SharedPool};
-pub use scrub::{DamagedPiece, Scrub, ScrubReport, Scrubbed};
+pub use scrub::{DamagedPiece, Scrub, ScrubReport, ScrubStep};
 pub use shelf::{Shelf, StoredReplica};
 pub use state::{StateChanges, StateEvent, StateTxn, StateView};
 pub use tail::LogEntry;

@@ -27,7 +27,7 @@ use crate::level;
 use crate::log_lengths::LengthRecorder;
 use crate::recover::Recovery;
 use crate::renew;
-use crate::rocks_engine::{self, Home, SharedPool};
+use crate::rocks_engine::{self, OwningShelf, SharedPool};
 use crate::shelf::{AtStop, Shelf};
 
 /// Which shelf to open, and where its high-water marks go.
@@ -236,7 +236,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
         lengths.record_manifest()?;
     }
     identity::raise_format(&label, &config.dir, &mut lock)?;
-    recovered.engine.belong_to(Home {
+    recovered.engine.attach_to(OwningShelf {
         dir: config.dir.clone(),
         level,
         lengths: lengths.clone(),
@@ -248,7 +248,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
         false => RestartVerdict::Unproved,
     };
     let shelf = Shelf::start_numbered(label, Arc::new(recovered.engine), mark.unwrap_or(0))?;
-    shelf.keep_damage_in(&config.dir);
+    shelf.set_quarantine_dir(&config.dir);
     if verdict.is_sound() {
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
         return Ok(Opened::Sound(trusted(shelf, found.shelf, config, lengths)?, verdict));

@@ -17,14 +17,14 @@ pub(crate) struct Waiting<T> {
     pub(crate) op: T,
 }
 
-struct Lane<T> {
+struct ReplicaQueue<T> {
     waiting: VecDeque<Waiting<T>>,
     urgent: usize,
 }
 
 pub(crate) struct Queue<T> {
     /// Only non-empty sub-queues.
-    lanes: BTreeMap<ReplicaId, Lane<T>>,
+    lanes: BTreeMap<ReplicaId, ReplicaQueue<T>>,
     /// The same replicas, in round-robin order.
     turns: VecDeque<ReplicaId>,
     bytes: usize,
@@ -53,7 +53,7 @@ impl<T> Queue<T> {
     pub(crate) fn push(&mut self, replica: ReplicaId, waiting: Waiting<T>) {
         let lane = self.lanes.entry(replica).or_insert_with(|| {
             self.turns.push_back(replica);
-            Lane {
+            ReplicaQueue {
                 waiting: VecDeque::new(),
                 urgent: 0,
             }

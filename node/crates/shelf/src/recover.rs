@@ -81,7 +81,7 @@ impl Recovery<'_> {
         let opened = self.open_from_memory(&inventory, older);
         let settled = match &opened {
             Ok(_) => before::forget(self.dir),
-            Err(_) => before::take_back(self.dir),
+            Err(_) => before::roll_back(self.dir),
         };
         settled.map_err(|error| self.io(&error)).and(opened)
     }

@@ -254,7 +254,7 @@ impl ReplicaStore {
     ///
     /// # Errors
     /// When the log cannot be read.
-    pub fn has_given_up(&self, upto: LogIndex) -> Result<bool, ShelfError> {
+    pub fn has_freed_blobs(&self, upto: LogIndex) -> Result<bool, ShelfError> {
         let range = Prefix::new(self.replica.id, self.replica.generation()).freed_through(upto);
         let mut any = false;
         self.core.engine()?.snapshot()?.scan(Column::Log, &range, &mut |_, _| {
@@ -440,13 +440,13 @@ impl ReplicaStore {
             return Ok(());
         }
         // A blob that arrived marked as lost is not this disk's fault.
-        let is_disks_fault = aside::keep_damaged(&self.core, self.id(), index, &key)?;
+        let is_disks_fault = aside::quarantine_blob(&self.core, self.id(), index, &key)?;
         let mut batch = Batch::new();
         batch.put(Column::Blob, key, record);
         self.core.write_synced(&batch)?;
         if is_disks_fault {
             let replica = self.id();
-            self.core.note_mended(DamagedPiece { replica, index });
+            self.core.note_repaired(DamagedPiece { replica, index });
         }
         Ok(())
     }
@@ -463,9 +463,9 @@ impl ReplicaStore {
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
-    pub fn keep_lost(&self, index: LogIndex) -> Result<(), ShelfError> {
+    pub fn quarantine_lost(&self, index: LogIndex) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
-        aside::keep_damaged(&self.core, self.id(), index, &key).map(drop)
+        aside::quarantine_blob(&self.core, self.id(), index, &key).map(drop)
     }
 
     /// The applied state as it is now. Blocks.
@@ -535,8 +535,8 @@ impl ReplicaStore {
     /// Locks the applied state. Hold the lock from taking the view that a change is based on until the change is written: a
     /// stopped state machine may still be writing when the next one starts. Blocks.
     #[must_use]
-    pub fn state_turn(&self) -> StateTurn<'_> {
-        StateTurn {
+    pub fn lock_state(&self) -> StateGuard<'_> {
+        StateGuard {
             _changing: self.replica.changing.lock(),
         }
     }
@@ -568,7 +568,7 @@ impl ReplicaStore {
 }
 
 /// A lock guard that permits changing the applied state of a replica.
-pub struct StateTurn<'s> {
+pub struct StateGuard<'s> {
     _changing: MutexGuard<'s, ()>,
 }
 

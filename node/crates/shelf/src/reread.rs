@@ -106,7 +106,7 @@ impl RereadEngine {
     fn forget_after<T>(&self, written: Result<T, ShelfError>) -> Result<T, ShelfError> {
         written.inspect_err(|error| {
             if Mismatch::of(error).is_some() {
-                self.engine.forget_cached(error.file(), FORGET_WITHIN);
+                self.engine.drop_page_cache(error.file(), FORGET_WITHIN);
             }
         })
     }
@@ -178,7 +178,7 @@ impl Reading<'_> {
         }
         if let Some(core) = self.by.core.upgrade() {
             core.check()?;
-            self.by.engine.forget_cached(error.file(), FORGET_WITHIN);
+            self.by.engine.drop_page_cache(error.file(), FORGET_WITHIN);
             core.pause(REREAD_PAUSE * 5_u32.pow(self.times - 1));
         }
         self.wrong.get_or_insert(error);
@@ -255,8 +255,8 @@ impl Engine for RereadEngine {
         self.visit((column, range, cut_front), visit, scan, multi_get)
     }
 
-    fn forget_cached(&self, file: Option<&str>, within: Duration) {
-        self.engine.forget_cached(file, within);
+    fn drop_page_cache(&self, file: Option<&str>, within: Duration) {
+        self.engine.drop_page_cache(file, within);
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {

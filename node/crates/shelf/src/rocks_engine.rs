@@ -83,11 +83,11 @@ pub struct RocksEngine {
     /// When deletions were last flushed only to reclaim space.
     reclaimed: Mutex<Option<Instant>>,
     /// Dropped after the database.
-    home: Option<Home>,
+    home: Option<OwningShelf>,
 }
 
 /// The shelf that a database belongs to.
-pub(crate) struct Home {
+pub(crate) struct OwningShelf {
     pub(crate) dir: PathBuf,
     /// The shelf's level when it was opened.
     pub(crate) level: LevelMark,
@@ -129,7 +129,7 @@ impl RocksEngine {
     }
 
     /// Attaches the database to its shelf.
-    pub(crate) fn belong_to(&mut self, home: Home) {
+    pub(crate) fn attach_to(&mut self, home: OwningShelf) {
         self.home = Some(home);
     }
 
@@ -288,7 +288,7 @@ impl Engine for RocksEngine {
         Some(&self.blob_files)
     }
 
-    fn forget_cached(&self, file: Option<&str>, within: Duration) {
+    fn drop_page_cache(&self, file: Option<&str>, within: Duration) {
         let dir = self.db.path();
         let forgotten = match file {
             Some(name) => File::open(dir.join(name)).and_then(|file| disk_bytes::forget(&file)),

@@ -39,7 +39,7 @@ pub struct ScrubReport {
     pub bytes: u64,
     /// Damaged pieces found.
     pub damaged: u64,
-    /// How many of those were repaired or are no longer referenced, as reported to [`Scrub::note_mended`].
+    /// How many of those were repaired or are no longer referenced, as reported to [`Scrub::note_repaired`].
     pub mended: u64,
 }
 
@@ -54,7 +54,7 @@ pub struct DamagedPiece {
 
 /// The result of one scrub step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Scrubbed {
+pub enum ScrubStep {
     /// There is more to read. These pieces of the page are damaged.
     Page(Vec<DamagedPiece>),
     /// Everything was read.
@@ -73,7 +73,7 @@ impl Shelf {
     ///
     /// # Errors
     /// If the engine fails.
-    pub fn ask_for_scrub(&self) -> Result<(), ShelfError> {
+    pub fn request_scrub(&self) -> Result<(), ShelfError> {
         self.scrub_row().map(drop)
     }
 
@@ -105,7 +105,7 @@ impl Shelf {
     /// If the engine fails.
     pub fn scrub(&self, bytes_per_second: u64) -> Result<Scrub, ShelfError> {
         let row = self.scrub_row()?;
-        self.core().engine()?.forget_cached(None, Duration::MAX);
+        self.core().engine()?.drop_page_cache(None, Duration::MAX);
         Ok(Scrub {
             shelf: self.clone(),
             bytes_per_second,
@@ -180,7 +180,7 @@ fn place(column: Column, key: &[u8]) -> Vec<u8> {
 
 impl Scrub {
     /// Records that one of the damaged pieces was repaired, or is no longer referenced.
-    pub fn note_mended(&mut self) {
+    pub fn note_repaired(&mut self) {
         self.row.mended += 1;
     }
 
@@ -188,7 +188,7 @@ impl Scrub {
     ///
     /// # Errors
     /// When the shelf is closed or has failed, for instance because of what was found.
-    pub fn step(&mut self) -> Result<Scrubbed, ShelfError> {
+    pub fn step(&mut self) -> Result<ScrubStep, ShelfError> {
         // Save the position only now, when the last page's damage is repaired. After an earlier crash, the damage is found again.
         self.note(key::scrub())?;
         let (began, bytes_before) = (Instant::now(), self.row.bytes);
@@ -200,8 +200,8 @@ impl Scrub {
         self.shelf.core().incidents.note_scrubbed(&damaged);
         self.row.damaged += damaged.len() as u64;
         self.shelf
-            .keep_pace(began, self.row.bytes - bytes_before, self.bytes_per_second)?;
-        Ok(Scrubbed::Page(damaged))
+            .throttle(began, self.row.bytes - bytes_before, self.bytes_per_second)?;
+        Ok(ScrubStep::Page(damaged))
     }
 
     /// Lists all ranges to read, in order.
@@ -266,14 +266,14 @@ impl Scrub {
         Ok(damaged)
     }
 
-    fn end(&mut self) -> Result<Scrubbed, ShelfError> {
+    fn end(&mut self) -> Result<ScrubStep, ShelfError> {
         self.shelf.core().incidents.note_scrubbed(&[]);
         self.row.ended = now();
         self.note(key::last_scrub())?;
         let mut batch = Batch::new();
         batch.delete(Column::Shelf, key::scrub());
         self.write(&batch)?;
-        Ok(Scrubbed::Whole(self.row.report()))
+        Ok(ScrubStep::Whole(self.row.report()))
     }
 
     fn note(&self, key: Vec<u8>) -> Result<(), ShelfError> {

@@ -93,7 +93,7 @@ struct Handle {
 impl Handle {
     /// Lets all threads finish their work and exit. Closes the background thread first: its current job ends as soon as the shelf
     /// is closing, and the next queued job must not start then.
-    fn take_no_more(&self) {
+    fn begin_shutdown(&self) {
         if let Some(threads) = &self.threads {
             threads.close();
         }
@@ -104,7 +104,7 @@ impl Handle {
 impl Drop for Handle {
     fn drop(&mut self) {
         // The last handle is gone, so nobody can queue anything.
-        self.take_no_more();
+        self.begin_shutdown();
     }
 }
 
@@ -217,12 +217,12 @@ impl Shelf {
         }
     }
 
-    /// Queues long background work on a dedicated thread, which runs one job at a time. The work should call [`Shelf::give_way`]
+    /// Queues long background work on a dedicated thread, which runs one job at a time. The work should call [`Shelf::yield_to_foreground`]
     /// periodically. Jobs that have not started when the shelf closes are dropped.
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
-    pub fn run_aside(&self, work: impl FnOnce() + Send + 'static) -> Result<(), ShelfError> {
+    pub fn run_background(&self, work: impl FnOnce() + Send + 'static) -> Result<(), ShelfError> {
         let core = self.core();
         core.check()?;
         match &self.handle.threads {
@@ -238,7 +238,7 @@ impl Shelf {
     ///
     /// # Errors
     /// If the shelf is closing or has failed, so that background work stops.
-    pub fn give_way(&self) -> Result<(), ShelfError> {
+    pub fn yield_to_foreground(&self) -> Result<(), ShelfError> {
         let core = self.core();
         for _ in 0..GIVE_WAY_PAUSES_MAX {
             core.check_open()?;
@@ -251,10 +251,10 @@ impl Shelf {
     }
 
     /// Throttles background work that has transferred `bytes` since it `began`. Then yields to foreground calls. Blocks.
-    pub(crate) fn keep_pace(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
+    pub(crate) fn throttle(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
         let due = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
         self.core().pause(due.saturating_sub(began.elapsed()));
-        self.give_way()
+        self.yield_to_foreground()
     }
 
     /// The state shared by bulk transfers to and from this shelf.
@@ -318,19 +318,19 @@ impl Shelf {
     /// Number of damaged pieces repaired within the last day. More than [`crate::limits::MENDED_PER_DAY_MAX`] indicate a failing
     /// disk.
     #[must_use]
-    pub fn mended_lately(&self) -> usize {
-        self.core().incidents.mended_lately()
+    pub fn repaired_recently(&self) -> usize {
+        self.core().incidents.repaired_recently()
     }
 
-    /// Resets [`Shelf::mended_lately`] to zero.
-    pub fn reset_mended(&self) {
-        self.core().incidents.reset_mended();
+    /// Resets [`Shelf::repaired_recently`] to zero.
+    pub fn reset_repaired(&self) {
+        self.core().incidents.reset_repaired();
     }
 
     /// Counts the pieces repaired during this opening that no scrub reported.
     #[must_use]
-    pub fn mended_in_use(&self) -> tokio::sync::watch::Receiver<u64> {
-        self.core().incidents.mended_in_use()
+    pub fn repaired_in_use(&self) -> tokio::sync::watch::Receiver<u64> {
+        self.core().incidents.repaired_in_use()
     }
 
     /// The error that ended this opening, if one did.
@@ -385,7 +385,7 @@ impl Shelf {
     }
 
     /// Sets the directory below which damaged pieces are quarantined. Call it once, before the handle is shared.
-    pub(crate) fn keep_damage_in(&self, dir: &Path) {
+    pub(crate) fn set_quarantine_dir(&self, dir: &Path) {
         let _first = self.core().dir.set(dir.to_owned());
     }
 
@@ -399,7 +399,7 @@ impl Shelf {
     pub fn close(&self, wait: Duration) -> bool {
         let deadline = Instant::now() + wait;
         let core = self.core();
-        self.handle.take_no_more();
+        self.handle.begin_shutdown();
         let mut ended = core.wait_ended(deadline);
         if let Some(threads) = &self.handle.threads {
             ended &= threads.io.wait_ended(deadline) && threads.aside.wait_ended(deadline);

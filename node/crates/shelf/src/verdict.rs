@@ -116,7 +116,7 @@ pub struct Judgement {
 /// Judges a shelf by the incidents of its last openings, and by all events since it was last healthy, in order.
 #[must_use]
 pub fn judge(incidents: &[Incident], trials: &[Trial]) -> Judgement {
-    let case = Case { incidents, trials };
+    let case = Evidence { incidents, trials };
     match trials.last() {
         // In use, and it misreads.
         None if !incidents.is_empty() => case.misreading(),
@@ -153,12 +153,12 @@ fn is_recurring<'e>(last: &ShelfError, errors: impl Iterator<Item = &'e ShelfErr
     counts.contains_key(&last.to_string()) && 2 * counts.values().sum::<usize>() > failures
 }
 
-struct Case<'c> {
+struct Evidence<'c> {
     incidents: &'c [Incident],
     trials: &'c [Trial],
 }
 
-impl Case<'_> {
+impl Evidence<'_> {
     /// Judges a shelf that misreads but is still in use.
     fn misreading(&self) -> Judgement {
         let lasting = |incident: &&Incident| incident.outcome == Reread::WrongEachTime;

@@ -178,8 +178,8 @@ impl Engine for WatchedEngine {
     }
 
     /// Not watched, like the following methods: its duration grows with the shelf, and no client waits for it.
-    fn forget_cached(&self, file: Option<&str>, within: Duration) {
-        self.engine.forget_cached(file, within);
+    fn drop_page_cache(&self, file: Option<&str>, within: Duration) {
+        self.engine.drop_page_cache(file, within);
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {

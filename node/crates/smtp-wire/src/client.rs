@@ -24,7 +24,7 @@ use mail_model::{Domain, Secret};
 
 pub use self::envelope::Envelope;
 use self::extensions::Extensions;
-pub use self::outcome::{Failure, Lack, Outcome};
+pub use self::outcome::{Failure, Outcome, UnmetRequirement};
 pub use self::reply::Reply;
 use self::reply::ReplyReader;
 use self::transaction::Transaction;

@@ -49,7 +49,7 @@ pub struct MessageFacts {
 
 /// Checks one message.
 #[derive(Clone, Debug)]
-pub(crate) struct Intake {
+pub(crate) struct MessageValidator {
     /// Octets after line endings are repaired. The size limit applies to this count, which does not depend on chunking.
     bytes: u64,
     kept_bytes: u64,
@@ -80,7 +80,7 @@ impl Lines {
     }
 }
 
-impl Intake {
+impl MessageValidator {
     pub(crate) fn new(bytes_max: u64) -> Self {
         Self {
             bytes: 0,
@@ -103,15 +103,15 @@ impl Intake {
             self.lines = lines;
             return self.take_checked(bytes);
         }
-        let mended = self.line_ends.mend(&bytes);
-        self.take_mended(mended)
+        let mended = self.line_ends.repair(&bytes);
+        self.take_repaired(mended)
     }
 
     fn room(&self) -> usize {
         usize::try_from(self.bytes_max.saturating_sub(self.bytes)).unwrap_or(usize::MAX)
     }
 
-    fn take_mended(&mut self, mut bytes: Bytes) -> Result<Bytes, Fault> {
+    fn take_repaired(&mut self, mut bytes: Bytes) -> Result<Bytes, Fault> {
         if bytes.len() <= self.room() {
             self.lines = self.lines.after(&bytes).ok_or(Fault::Nul)?;
             return self.take_checked(bytes);
@@ -147,7 +147,7 @@ impl Intake {
 
     /// Ends the message and returns the last bytes to store.
     pub(crate) fn finish(&mut self) -> Result<(Bytes, MessageFacts), Fault> {
-        let line_end = self.take_mended(self.line_ends.finish())?;
+        let line_end = self.take_repaired(self.line_ends.finish())?;
         let last = self.header.finish();
         self.count(&last)?;
         let is_last_long = self.lines.open_bytes > LINE_BYTES_ADVISED;
@@ -166,7 +166,7 @@ mod tests {
 
     /// Feeds `message` in pieces and returns the bytes to store.
     fn take(message: &[u8], bytes_max: u64, step: usize) -> Result<(Vec<u8>, MessageFacts), Fault> {
-        let (mut intake, mut kept) = (Intake::new(bytes_max), Vec::new());
+        let (mut intake, mut kept) = (MessageValidator::new(bytes_max), Vec::new());
         for piece in message.chunks(step) {
             kept.extend_from_slice(&intake.push(Bytes::copy_from_slice(piece))?);
         }

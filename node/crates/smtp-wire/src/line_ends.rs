@@ -25,7 +25,7 @@ pub(crate) struct LineEnds {
 }
 
 impl LineEnds {
-    /// Fast path for bytes in which CR and LF occur only as pairs. Returns false if they still need [`Self::mend`].
+    /// Fast path for bytes in which CR and LF occur only as pairs. Returns false if they still need [`Self::repair`].
     pub(crate) fn pass(&mut self, sound: &[u8]) -> bool {
         if self.held == 0 {
             self.look_for_body(sound);
@@ -34,7 +34,7 @@ impl LineEnds {
     }
 
     /// Repairs the next bytes and returns the output that is ready.
-    pub(crate) fn mend(&mut self, bytes: &[u8]) -> Bytes {
+    pub(crate) fn repair(&mut self, bytes: &[u8]) -> Bytes {
         let mut out = BytesMut::with_capacity(bytes.len() + self.held);
         let mut rest = bytes;
         while let Some(first) = rest.first() {

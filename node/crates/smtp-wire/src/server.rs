@@ -17,7 +17,7 @@ use crate::command::{Hello, HelloVerb};
 use crate::config::{Config, Profile, Tls};
 use crate::dots::DotDecoder;
 use crate::event::{CloseReason, Event};
-use crate::intake::Intake;
+use crate::intake::MessageValidator;
 use crate::limits::{
     AUTH_FAILURES_MAX, AUTH_LINE_BYTES_MAX, COMMAND_BYTES_MAX, COMMAND_TIMEOUT, DATA_TIMEOUT, ERRORS_MAX,
     FRUITLESS_COMMANDS_MAX, INPUT_BYTES_MAX, MESSAGE_TIMEOUT, REFUSED_RECIPIENTS_MAX, UNKNOWN_COMMANDS_MAX,
@@ -37,7 +37,7 @@ static RULES: Rules = Rules {
     unknown_commands_max: UNKNOWN_COMMANDS_MAX,
     auth_failures_max: AUTH_FAILURES_MAX,
     // 421 may come at any time (RFC 5321 3.8).
-    speaks_unasked: true,
+    allows_unsolicited: true,
 };
 
 /// The server's side of one SMTP, LMTP or submission connection.
@@ -51,7 +51,7 @@ pub struct Server {
     /// Whether the last MAIL had the SMTPUTF8 parameter.
     is_utf8: bool,
     transaction: Option<Transaction>,
-    tally: Tally,
+    tally: SessionCounters,
     is_final_reply_unseen: bool,
 }
 
@@ -91,14 +91,14 @@ struct Transaction {
     /// The number of accepted recipients.
     recipients: usize,
     /// The message validator, from when data may begin.
-    intake: Option<Intake>,
+    intake: Option<MessageValidator>,
     /// Why the message has failed. Kept until the transaction ends, for BDAT chunks that are in flight (RFC 3030 2).
     failure: Option<Reply>,
 }
 
 /// One connection's counters for the SMTP-specific limits.
 #[derive(Debug, Default)]
-struct Tally {
+struct SessionCounters {
     refused_recipients: u32,
     transactions: u32,
     fruitless_commands: u32,
@@ -205,7 +205,7 @@ impl Server {
             offers_dsn: false,
             is_utf8: false,
             transaction: None,
-            tally: Tally::default(),
+            tally: SessionCounters::default(),
             is_final_reply_unseen: false,
             config,
         };

@@ -73,7 +73,7 @@ impl DeletedKeeper {
     }
 
     async fn make_room(&self) {
-        let (mut untold, mut told_at) = (Untold::default(), None::<Instant>);
+        let (mut untold, mut told_at) = (UnreportedDrops::default(), None::<Instant>);
         loop {
             let filling = self.local.replicator.led_groups_that_fill_up();
             let mut pause = SPACE_EVERY;
@@ -130,13 +130,13 @@ fn portion(shelves_bytes: impl Iterator<Item = u64>, replicas: usize) -> u64 {
 
 /// Totals of the mail dropped to free space since the last event.
 #[derive(Default)]
-struct Untold {
+struct UnreportedDrops {
     groups: BTreeSet<u32>,
     messages: u64,
     freed_bytes: u64,
 }
 
-impl Untold {
+impl UnreportedDrops {
     /// Drops one portion in each of the groups. Returns whether any had something to drop.
     async fn drop_for_room(&mut self, store: &Mailstore, groups: &[GroupId], portion_bytes: u64) -> bool {
         let before = self.messages;
@@ -226,7 +226,7 @@ mod tests {
     #[tokio::test]
     async fn a_round_for_room_drops_one_portion_of_the_oldest_and_says_so() {
         let (cluster, ann) = with_five_days().await;
-        let mut untold = Untold::default();
+        let mut untold = UnreportedDrops::default();
         assert!(untold.drop_for_room(cluster.mailstore(), &[ONE], 1_500).await);
         assert_eq!(kept(&ann).await, "345");
         assert!(untold.to_text().ends_with("(messages: 2, freed: 1.9 KiB) in group 1"));

@@ -18,7 +18,7 @@ use node_base::worker::Worker;
 
 /// Why an erasure is deferred to the next round.
 #[derive(Debug, thiserror::Error)]
-enum PutOff {
+enum EraseError {
     /// The directory refuses, or cannot be reached.
     #[error(transparent)]
     Directory(#[from] ChangeError),
@@ -75,7 +75,7 @@ impl Eraser {
                 };
                 match self.erase(removed, left).await {
                     // It was restored meanwhile, or has to be kept for longer by log time.
-                    Ok(()) | Err(PutOff::Directory(ChangeError::Rejected(_))) => {}
+                    Ok(()) | Err(EraseError::Directory(ChangeError::Rejected(_))) => {}
                     Err(error) => {
                         tracing::debug!(account = %removed.account, %group, %error, "failed to erase a removed account, will retry");
                         *left = 0;
@@ -100,7 +100,7 @@ impl Eraser {
     }
 
     /// Continues to erase one account, for as many steps as its group has left in this round.
-    async fn erase(&self, removed: &RemovedSummary, left: &mut usize) -> Result<(), PutOff> {
+    async fn erase(&self, removed: &RemovedSummary, left: &mut usize) -> Result<(), EraseError> {
         let (account, group) = (removed.account, removed.record.group);
         let kept_ms = self.kept_ms;
         self.directory.change(BeginErasure { account, kept_ms }).await?;

@@ -10,8 +10,7 @@ use super::failure::Fail;
 pub(super) async fn get(node: Node, _: GetAuthority) -> Result<Authority, Fail> {
     let directory = &node.directory;
     let topology = directory.topology(Read::Local).await?;
-    let topology =
-        topology.ok_or_else(|| Fail::unavailable("this node does not know the cluster topology yet"))?;
+    let topology = topology.ok_or_else(|| Fail::unavailable("this node does not know the cluster topology yet"))?;
     let sealed = directory.sealed_authority_key(Read::Local).await?;
     let sealed_key = sealed.ok_or_else(|| {
         Fail::refused(

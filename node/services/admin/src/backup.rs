@@ -6,7 +6,7 @@ use std::sync::Arc;
 use archive::place::{Address, Credential, connect};
 use archive::{Archive, ArchiveError, Label, Place, SealingKey};
 use backup::limits::{BACKUP_REACHED_WITHIN, BACKUP_READBACK_TIMEOUT};
-use backup::{Seen, Target, next_run_ms, without_the_absent, wrappers};
+use backup::{Seen, Target, next_run_ms, without_absent_nodes, wrappers};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::admin::{
@@ -28,7 +28,7 @@ pub(super) async fn seen(node: &Node) -> Result<Seen, Fail> {
     let (local, directory, now_ms) = (&node.local, &node.directory, now_ms());
     let state = match directory.level(Read::Fresh).await? < Level::BACKUP {
         true => directory::BackupState::default(),
-        false => without_the_absent(local, directory.backup(Read::Fresh).await?, now_ms),
+        false => without_absent_nodes(local, directory.backup(Read::Fresh).await?, now_ms),
     };
     let before = node.backup.borrow();
     Ok(before.then(state, before.behind_s.clone(), now_ms))
@@ -80,7 +80,7 @@ pub(super) async fn reach(node: Node, call: ReachArchive) -> Result<Option<Archi
         }
         Ok(Some(row))
     };
-    at_the_place(&node, &call.place, reach).await
+    with_place_timeout(&node, &call.place, reach).await
 }
 
 pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
@@ -103,7 +103,7 @@ pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
         }
     }
     let create = Archive::create(place(&call.place, &call.secret)?, label);
-    at_the_place(&node, &call.place, create).await.map(drop)
+    with_place_timeout(&node, &call.place, create).await.map(drop)
 }
 
 pub(super) async fn set_place(node: Node, call: SetBackupPlace) -> Result<u64, Fail> {
@@ -111,7 +111,7 @@ pub(super) async fn set_place(node: Node, call: SetBackupPlace) -> Result<u64, F
     let directory = &node.directory;
     let key = SealingKey::from_bytes(&bytes(&call.secret_key)?).ok_or_else(unreadable)?;
     let target = Target::new(address(&call.place)?, credential(&call.secret)?, key).map_err(Fail::refused)?;
-    let (archive, _) = at_the_place(&node, &call.place, target.writer()).await?;
+    let (archive, _) = with_place_timeout(&node, &call.place, target.writer()).await?;
     if archive.label().cluster != node.local.plan.cluster {
         return Err(refusal(&node, &call.place, "it has the archive of another cluster"));
     }
@@ -158,7 +158,7 @@ async fn latest_run(node: &Node) -> Result<u64, Fail> {
     Ok(state.map_err(Fail::uncertain)?.backup.run_ms)
 }
 
-async fn at_the_place<T>(
+async fn with_place_timeout<T>(
     node: &Node,
     place: &str,
     work: impl Future<Output = Result<T, ArchiveError>>,

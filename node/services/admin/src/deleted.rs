@@ -14,7 +14,7 @@ use directory::Read;
 use inspect::amounts::bytes;
 use mail_model::{Level, MailboxName};
 use mailstore::Account;
-use mailstore::front::{DeletedFilter as Filter, DeletedSelection, ErrorClass, Freshness, Headline, Stepped};
+use mailstore::front::{DeletedFilter as Filter, DeletedSelection, ErrorClass, Freshness, Headline, StepProgress};
 use tokio::time::Instant;
 
 use super::failure::Fail;
@@ -88,7 +88,7 @@ fn read(filter: DeletedFilter) -> Result<Filter, Fail> {
     })
 }
 
-fn changed(selection: &DeletedSelection, stepped: Stepped) -> Result<DeletedChanged, Fail> {
+fn changed(selection: &DeletedSelection, stepped: StepProgress) -> Result<DeletedChanged, Fail> {
     let (more, trouble) = match stepped.has_more {
         Ok(more) => (more, None),
         Err(error) if stepped.steps == 0 || error.class() == ErrorClass::Uncertain => return Err(error.into()),

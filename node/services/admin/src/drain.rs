@@ -113,7 +113,7 @@ fn check(
         return Err(Fail::refused(format_args!(
             "{name} cannot be drained: no other shelf can take a replica of {}.{closed} Add a node or shelf first{}",
             list(&stuck),
-            other_way(&Vec::from_iter(stuck.iter().filter_map(voters)))
+            drain_alternative(&Vec::from_iter(stuck.iter().filter_map(voters)))
         )));
     }
     if !weakened.is_empty() && !accept_risk {
@@ -127,7 +127,7 @@ fn check(
 }
 
 /// Suggests an alternative when groups with these voter counts have no shelf to move to.
-fn other_way(voters: &[usize]) -> &'static str {
+fn drain_alternative(voters: &[usize]) -> &'static str {
     if voters.contains(&1) {
         ": it has the only replica"
     } else if voters.iter().any(|count| *count > 3) {
@@ -153,8 +153,8 @@ mod tests {
 
     #[test]
     fn nobody_is_advised_to_give_up_an_only_replica() {
-        assert!(other_way(&[3, 3]).contains("as if it were lost"));
-        assert!(!other_way(&[3, 1]).contains("as if it were lost"));
-        assert!(other_way(&[5]).contains("--directory 3"));
+        assert!(drain_alternative(&[3, 3]).contains("as if it were lost"));
+        assert!(!drain_alternative(&[3, 1]).contains("as if it were lost"));
+        assert!(drain_alternative(&[5]).contains("--directory 3"));
     }
 }

@@ -1,6 +1,6 @@
 //! Lists the cluster's journal, which every node has, and the events that this node has not submitted to it yet.
 
-use cluster_config::admin::{EventRow, ListEvents, ListUntold, Page};
+use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents, Page};
 use directory::{Event, Read, Subject};
 use node_base::names::Names;
 
@@ -18,7 +18,7 @@ pub(super) async fn list(node: Node, call: ListEvents) -> Result<Page<EventRow>,
     })
 }
 
-pub(super) async fn untold(node: Node, _: ListUntold) -> Result<Vec<EventRow>, Fail> {
+pub(super) async fn untold(node: Node, _: ListPendingEvents) -> Result<Vec<EventRow>, Fail> {
     node.local.journal.end_series();
     let events = node.local.journal.untold().into_iter();
     Ok(events.map(|event| row(&node.local.names, None, event)).collect())

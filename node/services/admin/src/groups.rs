@@ -18,9 +18,7 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
         group: group.0,
         from: local.names.place(survivor.place.shelf),
         written_ms: survivor.written_ms,
-        lacks: survivor
-            .is_doubtful
-            .then(|| what_is_lacking(local, survivor.place.shelf)),
+        lacks: survivor.is_doubtful.then(|| describe_loss(local, survivor.place.shelf)),
         given_up: survivor
             .others
             .iter()
@@ -35,7 +33,7 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
         let given_up = retire_all_but(&node.directory, group, survivor.replica).await;
         given_up.map_err(Fail::unavailable)?;
     }
-    local.replicator.go_on_alone(&survivor).await?;
+    local.replicator.recover_alone(&survivor).await?;
     let (from, given_up) = (&left.from, left.given_up.join(" and "));
     let text = format!(
         "group {group} goes on from its replica on {from} alone, as an administrator wants; given up: {given_up}"
@@ -47,7 +45,7 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
 }
 
 /// Describes what a shelf of this node has lost.
-fn what_is_lacking(local: &NodeContext, shelf: ShelfId) -> String {
+fn describe_loss(local: &NodeContext, shelf: ShelfId) -> String {
     let kept = local.shelves.iter().find(|kept| kept.id == shelf);
     let known = kept.and_then(|kept| kept.picture().doubt);
     // After a restart the shelf is still doubtful, but the reason is no longer known.

@@ -3,9 +3,9 @@
 use std::net::IpAddr;
 
 use cluster_config::admin::{AddNode, AddShelf, CheckNewNode, Done};
-use cluster_config::{Inventory, NodeEntry, Reach, ShelfEntry};
+use cluster_config::{Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
 use membership::machines::{added_shelf, address, read_file};
-use membership::shelves::looked_at;
+use membership::shelves::await_first_open;
 use tokio::time::timeout;
 
 use super::failure::Fail;
@@ -74,8 +74,9 @@ async fn checked(node: &Node, call: AddNode) -> Result<directory::AddNode, Fail>
 }
 
 /// A cluster that started on one machine may have addresses that other machines cannot reach.
-fn ensure_reachable(other: &NodeEntry, from: &Reach) -> Result<(), Fail> {
-    let is_local = |at: &Reach| at.host == "localhost" || at.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
+fn ensure_reachable(other: &NodeEntry, from: &NodeEndpoint) -> Result<(), Fail> {
+    let is_local =
+        |at: &NodeEndpoint| at.host == "localhost" || at.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
     match &other.reach {
         Some(at) if at.node_port.is_none() || is_local(at) != is_local(from) => Err(Fail::refused(format_args!(
             "a node at {} and node {} at {at} cannot reach each other. Each needs its quic listener, and a host that the other \
@@ -134,6 +135,6 @@ pub(super) async fn add_shelf(node: Node, call: AddShelf) -> Result<Inventory, F
         .await
         .map(drop)
         .map_err(|_| unused(&"the node's log says why"))?;
-    looked_at(&local.shelves, NEW_SHELF_WITHIN).await;
+    await_first_open(&local.shelves, NEW_SHELF_WITHIN).await;
     Ok(inventory)
 }

@@ -7,7 +7,7 @@ use cluster_config::admin::{
     Done, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, Probed, ReplaceShelf, ScrubShelf, ShelfReport, TrustShelf,
 };
 use directory::DrainShelf;
-use membership::shelves::{KeptShelf, explain};
+use membership::shelves::{ShelfHandle, explain};
 use membership::upkeep::retire_shelf;
 
 use super::Node;
@@ -40,7 +40,7 @@ pub(super) async fn get(node: Node, call: GetShelf) -> Result<ShelfReport, Fail>
 
 pub(super) async fn look(node: Node, call: LookAtShelf) -> Result<Done, Fail> {
     out_of_use(&node, &call.shelf, "there is nothing to open")?
-        .look_now()
+        .examine_now()
         .await;
     Ok(Done {})
 }
@@ -76,7 +76,7 @@ pub(super) async fn replace(node: Node, call: ReplaceShelf) -> Result<Done, Fail
             "the replicas of the old shelf are given up, but the new one is not made yet: {error:#}"
         ))
     })?;
-    shelf.look_now().await;
+    shelf.examine_now().await;
     Ok(Done {})
 }
 
@@ -108,13 +108,13 @@ pub(super) async fn probe(node: Node, call: ProbeShelf) -> Result<Probed, Fail> 
     Ok(Probed { steps: steps.collect() })
 }
 
-fn out_of_use(node: &Node, name: &str, remedy: &str) -> Result<Arc<KeptShelf>, Fail> {
+fn out_of_use(node: &Node, name: &str, remedy: &str) -> Result<Arc<ShelfHandle>, Fail> {
     let shelf = find(node, name)?;
     let is_so = (!shelf.is_in_use()).then_some(shelf);
     is_so.ok_or_else(|| Fail::refused(format_args!("shelf {name} is in use: {remedy}")))
 }
 
-fn find(node: &Node, name: &str) -> Result<Arc<KeptShelf>, Fail> {
+fn find(node: &Node, name: &str) -> Result<Arc<ShelfHandle>, Fail> {
     let found = node.local.shelves.iter().find(|shelf| shelf.name == name);
     found.ok_or_else(|| Fail::refused(format_args!("node {} has no shelf {name}", node.local.name)))
 }

@@ -36,26 +36,29 @@ pub(super) async fn trace(node: Node, call: Trace) -> Result<TraceReply, Fail> {
 }
 
 /// The ids of an account and a mailbox. A queued message has no mailbox.
-type Place = (u64, Option<u64>);
+type MailboxKey = (u64, Option<u64>);
 /// The address of the account and the name of the mailbox, as far as they are known.
-type Names = BTreeMap<Place, (Option<String>, Option<String>)>;
+type Names = BTreeMap<MailboxKey, (Option<String>, Option<String>)>;
 
 async fn names(node: &Node, records: &[DeliveryRecord]) -> Names {
     let places = records.iter().filter_map(|record| match record.outcome {
         LoggedOutcome::Accepted { account, mailbox, .. } => Some((account, mailbox)),
         _ => None,
     });
-    let named = places.collect::<BTreeSet<Place>>().into_iter().map(|place| async move {
-        let id = AccountId(place.0);
-        let account = in_time(node.directory.account(id, Read::Local)).await??;
-        let handle = node.store.account(id, account.group);
-        let mailbox = match place.1 {
-            Some(mailbox) => in_time(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
-            None => None,
-        };
-        let address = account.primary().map(ToString::to_string);
-        Some((place, (address, mailbox.map(|mailbox| mailbox.info.name))))
-    });
+    let named = places
+        .collect::<BTreeSet<MailboxKey>>()
+        .into_iter()
+        .map(|place| async move {
+            let id = AccountId(place.0);
+            let account = in_time(node.directory.account(id, Read::Local)).await??;
+            let handle = node.store.account(id, account.group);
+            let mailbox = match place.1 {
+                Some(mailbox) => in_time(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
+                None => None,
+            };
+            let address = account.primary().map(ToString::to_string);
+            Some((place, (address, mailbox.map(|mailbox| mailbox.info.name))))
+        });
     join_all(named).await.into_iter().flatten().collect()
 }
 
@@ -64,8 +67,8 @@ async fn in_time<T, E>(question: impl Future<Output = Result<T, E>>) -> Option<T
 }
 
 fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
-    let (outcome, detail) = told(&record.outcome, &Names::new());
-    let (_, by_name) = told(&record.outcome, names);
+    let (outcome, detail) = describe_outcome(&record.outcome, &Names::new());
+    let (_, by_name) = describe_outcome(&record.outcome, names);
     TraceRow {
         time_ms: record.time_ms,
         id: record.id,
@@ -83,7 +86,7 @@ fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
     }
 }
 
-fn told(outcome: &LoggedOutcome, names: &Names) -> (&'static str, String) {
+fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> (&'static str, String) {
     match outcome {
         LoggedOutcome::Accepted {
             account,
@@ -155,7 +158,7 @@ mod tests {
             first: Some("abc".to_owned()),
         };
         assert_eq!(
-            told(&accepted, &Names::new()),
+            describe_outcome(&accepted, &Names::new()),
             ("accepted", "account 7 mailbox 3 uid 12, the same as abc".to_owned())
         );
         let refused = LoggedOutcome::Refused {
@@ -164,7 +167,7 @@ mod tests {
             text: "no such user".to_owned(),
         };
         assert_eq!(
-            told(&refused, &Names::new()),
+            describe_outcome(&refused, &Names::new()),
             ("refused", "550 5.1.1 no such user".to_owned())
         );
     }

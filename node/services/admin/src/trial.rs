@@ -91,7 +91,7 @@ fn reverse_path(sender: &str) -> Result<ReversePath, Fail> {
 
 async fn recipients(directory: &Directory, given: &[String]) -> Result<Vec<Recipient>, Fail> {
     if given.is_empty() {
-        return along(
+        return route_recipients(
             "the postmaster (name a recipient with --to)",
             directory.resolve_postmaster().await,
         );
@@ -99,12 +99,12 @@ async fn recipients(directory: &Directory, given: &[String]) -> Result<Vec<Recip
     let mut recipients = Vec::new();
     for text in given {
         let address = Address::new(text).map_err(|_| Fail::refused(format_args!("{text:?} is no address")))?;
-        recipients.extend(along(text, directory.resolve(&address).await)?);
+        recipients.extend(route_recipients(text, directory.resolve(&address).await)?);
     }
     Ok(recipients)
 }
 
-fn along(name: &str, route: Result<Route, Unresolved>) -> Result<Vec<Recipient>, Fail> {
+fn route_recipients(name: &str, route: Result<Route, Unresolved>) -> Result<Vec<Recipient>, Fail> {
     let Route { accounts, elsewhere } = route.map_err(|error| match error {
         Unresolved::Unavailable(error) => error.into(),
         error => Fail::refused(format_args!("{name}: {error}")),

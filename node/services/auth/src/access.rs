@@ -18,7 +18,7 @@ use std::net::IpAddr;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use directory::{AccessFeed, AccessNews, Account, AccountState, Directory, Read};
+use directory::{AccessFeed, AccessUpdate, Account, AccountState, Directory, Read};
 use futures::StreamExt;
 use mail_model::AccountId;
 use node_base::worker::Worker;
@@ -46,14 +46,14 @@ struct Shared {
 
 #[derive(Default)]
 struct Registry {
-    passes: BTreeMap<(AccountId, u64), Given>,
+    passes: BTreeMap<(AccountId, u64), PassRecord>,
     next: u64,
     /// Accounts with a pending check, and the kind of read that it needs.
     doubts: BTreeMap<AccountId, Read>,
 }
 
 /// The registry's record of a pass.
-struct Given {
+struct PassRecord {
     holder: Holder,
     credential_version: u64,
     app_password: Option<u64>,
@@ -75,7 +75,7 @@ impl Worker for Access {
     async fn work(&self) {
         let mut feed = self.shared.directory.follow_access();
         // After a panic, updates may have been missed.
-        self.shared.registry().doubt(AccessNews::Anything);
+        self.shared.registry().doubt(AccessUpdate::Anything);
         while self.wait(&mut feed).await {
             self.settle().await;
         }
@@ -99,7 +99,7 @@ impl Access {
     #[must_use]
     pub fn admit(&self, user: &LoggedIn, protocol: &'static str, peer: IpAddr) -> Pass {
         let end = CancellationToken::new();
-        let given = Given {
+        let given = PassRecord {
             holder: Holder {
                 address: user.address.clone(),
                 protocol,
@@ -184,10 +184,10 @@ impl Shared {
 }
 
 impl Registry {
-    fn doubt(&mut self, news: AccessNews) {
+    fn doubt(&mut self, news: AccessUpdate) {
         match news {
-            AccessNews::Account(account) => drop(self.doubts.insert(account, Read::Fresh)),
-            AccessNews::Anything => {
+            AccessUpdate::Account(account) => drop(self.doubts.insert(account, Read::Fresh)),
+            AccessUpdate::Anything => {
                 let all = self.passes.keys().map(|(account, _)| (*account, Read::Fresh));
                 self.doubts.extend(all);
             }
@@ -195,12 +195,12 @@ impl Registry {
     }
 
     /// Some passes of one account.
-    fn of(&self, passes: &Range<(AccountId, u64)>) -> impl Iterator<Item = &Given> {
+    fn of(&self, passes: &Range<(AccountId, u64)>) -> impl Iterator<Item = &PassRecord> {
         self.passes.range(passes.clone()).map(|(_, given)| given)
     }
 
     /// The passes that are no longer valid, given the directory's record of the account.
-    fn lost(&self, passes: &Range<(AccountId, u64)>, record: Option<&Account>) -> impl Iterator<Item = &Given> {
+    fn lost(&self, passes: &Range<(AccountId, u64)>, record: Option<&Account>) -> impl Iterator<Item = &PassRecord> {
         let record = record.filter(|record| record.state == AccountState::Active);
         self.of(passes).filter(move |given| {
             record.is_none_or(|record| !still_has(record, given.credential_version, given.app_password))

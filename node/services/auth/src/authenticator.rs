@@ -16,7 +16,7 @@ use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
 
-use super::errands::Errands;
+use super::errands::PostLoginWrites;
 use super::issuer::Issuer;
 use super::known::{Day, KnownClients};
 use super::limits::{ATTEMPT_WAIT, DELAY_FIRST};
@@ -26,8 +26,8 @@ use super::proof::{Proof, Proved};
 use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
 use super::scram_offer::ScramOffer;
 use super::success_cache::SuccessCache;
-use super::throttle::{Aim, Attempt, Standing, Throttle};
-use super::turns::{Turn, Turns};
+use super::throttle::{Attempt, LoginTarget, Standing, Throttle};
+use super::turns::{AttemptPermit, AttemptQueues};
 use super::{app_password, credential};
 
 /// An authenticated owner of an account.
@@ -137,17 +137,17 @@ pub enum MakeError {
 pub struct Authenticator {
     directory: Directory,
     pool: Arc<HashPool>,
-    pub(super) errands: Errands,
+    pub(super) errands: PostLoginWrites,
     pub(super) scram: ScramOffer,
     issuer: Option<Issuer>,
-    at_account: Turns<(ClientNetwork, Aim)>,
-    from_site: Turns<ClientNetwork>,
+    at_account: AttemptQueues<(ClientNetwork, LoginTarget)>,
+    from_site: AttemptQueues<ClientNetwork>,
     hasher: RandomState,
-    memory: Arc<Mutex<Memory>>,
+    memory: Arc<Mutex<LoginState>>,
 }
 
 /// State from earlier attempts. Locked for look-ups only, never across an await.
-struct Memory {
+struct LoginState {
     successes: SuccessCache,
     throttle: Throttle,
     known: KnownClients,
@@ -160,7 +160,7 @@ impl Authenticator {
     /// # Errors
     /// When the system's random source fails.
     pub fn new(directory: Directory) -> Result<Self, MakeError> {
-        let memory = Memory {
+        let memory = LoginState {
             successes: SuccessCache::new().ok_or(MakeError::NoRandomness)?,
             throttle: Throttle::default(),
             known: KnownClients::default(),
@@ -168,13 +168,13 @@ impl Authenticator {
         };
         let pool = Arc::new(HashPool::for_this_machine());
         Ok(Self {
-            errands: Errands::new(directory.clone(), pool.clone()),
+            errands: PostLoginWrites::new(directory.clone(), pool.clone()),
             scram: ScramOffer::default(),
             issuer: None,
             directory,
             pool,
-            at_account: Turns::new(),
-            from_site: Turns::new(),
+            at_account: AttemptQueues::new(),
+            from_site: AttemptQueues::new(),
             hasher: RandomState::new(),
             memory: Arc::new(Mutex::new(memory)),
         })
@@ -194,7 +194,7 @@ impl Authenticator {
         self.scram.is_open()
     }
 
-    fn memory(&self) -> MutexGuard<'_, Memory> {
+    fn memory(&self) -> MutexGuard<'_, LoginState> {
         lock(&self.memory)
     }
 
@@ -328,11 +328,11 @@ impl Authenticator {
         }
         let (record, proved) = outcome?;
         self.memory().known.note(record.account, peer, today());
-        self.leave_errands(&record, proof, proved);
+        self.spawn_post_login_writes(&record, proof, proved);
         Ok((let_in(&record, proved.app_password), proved))
     }
 
-    fn leave_errands(&self, record: &LoginRecord, proof: &Proof, proved: Proved) {
+    fn spawn_post_login_writes(&self, record: &LoginRecord, proof: &Proof, proved: Proved) {
         let mut apps = record.app_passwords.iter();
         if let Some(app) = apps.find(|app| Some(app.id) == proved.app_password) {
             if app.used_ms.is_none_or(|used_ms| day_of(used_ms) < today()) {
@@ -348,7 +348,9 @@ impl Authenticator {
 
     fn describe(&self, name: &str, proof: &Proof, peer: IpAddr, record: Option<&LoginRecord>) -> Attempt {
         let name = self.hasher.hash_one(name.to_ascii_lowercase());
-        let aim = version(record).map_or(Aim::Unknown(name), |(account, version)| Aim::Account(account, version));
+        let aim = version(record).map_or(LoginTarget::Unknown(name), |(account, version)| {
+            LoginTarget::Account(account, version)
+        });
         Attempt {
             networks: ClientNetwork::all_of(peer),
             aim,
@@ -362,7 +364,10 @@ impl Authenticator {
         &self,
         attempt: &Attempt,
         is_repetition: bool,
-    ) -> (Turn<'_, (ClientNetwork, Aim)>, Option<Turn<'_, ClientNetwork>>) {
+    ) -> (
+        AttemptPermit<'_, (ClientNetwork, LoginTarget)>,
+        Option<AttemptPermit<'_, ClientNetwork>>,
+    ) {
         let [client, site, _] = attempt.networks;
         let at_account = self.at_account.take((client, attempt.aim)).await;
         let delay = match is_repetition {
@@ -456,7 +461,7 @@ impl Authenticator {
         });
         let (memory, asked) = (self.memory.clone(), now());
         let is_known =
-            move |memory: &Mutex<Memory>| entry.is_some_and(|entry| lock(memory).successes.knows(&entry, asked));
+            move |memory: &Mutex<LoginState>| entry.is_some_and(|entry| lock(memory).successes.knows(&entry, asked));
         if is_known(&memory) {
             return Ok(true);
         }
@@ -476,7 +481,7 @@ impl Authenticator {
     }
 }
 
-fn lock(memory: &Mutex<Memory>) -> MutexGuard<'_, Memory> {
+fn lock(memory: &Mutex<LoginState>) -> MutexGuard<'_, LoginState> {
     // Only look-ups and counters: a panic cannot leave them inconsistent in a way that matters.
     memory.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -17,7 +17,7 @@ use super::pool::HashPool;
 use super::throttle::Standing;
 
 /// Runs the background writes that follow log-ins.
-pub(super) struct Errands {
+pub(super) struct PostLoginWrites {
     directory: Directory,
     pool: Arc<HashPool>,
     /// The accounts with a write in progress.
@@ -25,15 +25,15 @@ pub(super) struct Errands {
 }
 
 /// Marks an account as having a write in progress, until dropped.
-struct Place(watch::Sender<BTreeSet<AccountId>>, AccountId);
+struct WriteGuard(watch::Sender<BTreeSet<AccountId>>, AccountId);
 
-impl Drop for Place {
+impl Drop for WriteGuard {
     fn drop(&mut self) {
         self.0.send_if_modified(|running| running.remove(&self.1));
     }
 }
 
-impl Errands {
+impl PostLoginWrites {
     pub(super) fn new(directory: Directory, pool: Arc<HashPool>) -> Self {
         let running = watch::Sender::default();
         Self {
@@ -74,7 +74,7 @@ impl Errands {
         if !self.running.send_if_modified(enter) {
             return;
         }
-        let place = Place(self.running.clone(), account);
+        let place = WriteGuard(self.running.clone(), account);
         tokio::spawn(async move {
             if let Err(error) = errand.await {
                 tracing::debug!(%account, %error, "failed to update an account after a log-in, will retry at the next one");

@@ -31,13 +31,13 @@ use crate::Authenticator;
 /// Validates tokens, and caches the issuer's public keys.
 pub struct Issuer {
     config: OauthConfig,
-    known: watch::Sender<Known>,
+    known: watch::Sender<KeyCache>,
     /// Allows one fetch at a time.
     turn: Semaphore,
 }
 
 #[derive(Clone, Default)]
-struct Known {
+struct KeyCache {
     keys: Arc<Vec<Key>>,
     /// When the last fetch began.
     asked: Option<Instant>,

@@ -28,7 +28,7 @@ use super::tally::{Tally, keep_higher_half};
 
 /// The target of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Aim {
+pub(super) enum LoginTarget {
     /// By whichever of its names, with the version of its credentials.
     Account(AccountId, u64),
     /// The hash of an unknown name. Unauthenticated clients choose the names, which may be too long to store.
@@ -51,7 +51,7 @@ pub(super) enum Standing {
 pub(super) struct Attempt {
     /// Where it comes from, the narrowest first.
     pub(super) networks: [ClientNetwork; 3],
-    pub(super) aim: Aim,
+    pub(super) aim: LoginTarget,
     /// A keyed hash of aim, name and password.
     pub(super) guess: u64,
     /// Whether the account has logged in from there lately.
@@ -78,10 +78,10 @@ impl Attempt {
 #[derive(Default)]
 pub(super) struct Throttle {
     networks: Meters<ClientNetwork>,
-    aims: Meters<Aim>,
+    aims: Meters<LoginTarget>,
     networks_today: Tally<ClientNetwork>,
-    aims_today: Tally<Aim>,
-    pairs_today: Tally<(ClientNetwork, Aim)>,
+    aims_today: Tally<LoginTarget>,
+    pairs_today: Tally<(ClientNetwork, LoginTarget)>,
     wrong: Tally<u64>,
 }
 
@@ -208,10 +208,10 @@ mod tests {
     use super::super::limits::TALLY_AGE;
     use super::*;
 
-    const ANN: Aim = Aim::Account(AccountId(1), 1);
-    const BOB: Aim = Aim::Account(AccountId(2), 1);
+    const ANN: LoginTarget = LoginTarget::Account(AccountId(1), 1);
+    const BOB: LoginTarget = LoginTarget::Account(AccountId(2), 1);
 
-    fn from(address: &str, aim: Aim) -> Attempt {
+    fn from(address: &str, aim: LoginTarget) -> Attempt {
         Attempt {
             networks: ClientNetwork::all_of(address.parse().expect("an address")),
             aim,
@@ -280,7 +280,10 @@ mod tests {
         assert_eq!(rig.guess(guesser, 86_400), GUESSES_MAX);
         assert!(rig.wait(from("192.0.2.1", BOB)).is_some(), "a neighbour");
         assert_eq!(rig.wait(from("192.0.2.2", ANN)), Some(ACCOUNT_DELAY_MAX));
-        assert!(rig.wait(from("192.0.2.1", Aim::Account(AccountId(1), 2))).is_some());
+        assert!(
+            rig.wait(from("192.0.2.1", LoginTarget::Account(AccountId(1), 2)))
+                .is_some()
+        );
         assert_eq!(rig.guess(known(guesser), 86_400), KNOWN_GUESSES_MAX - GUESSES_MAX);
         rig.now += TALLY_AGE;
         assert_eq!(rig.wait(guesser), Some(Duration::ZERO));
@@ -312,7 +315,7 @@ mod tests {
         let (mut rig, bad) = (Rig::new(), |aim| from("203.0.113.1", aim));
         rig.guess(bad(ANN), 10);
         for name in 0..METERS_MAX as u64 + 50 {
-            rig.guess(bad(Aim::Unknown(name)), 1);
+            rig.guess(bad(LoginTarget::Unknown(name)), 1);
         }
         assert!(rig.throttle.aims.meters.len() <= METERS_MAX);
         assert_eq!(rig.throttle.aims.level(&ANN, rig.now), 10);

@@ -16,7 +16,7 @@ use tokio::sync::Semaphore;
 use super::limits::ATTEMPTS_AT_ONCE;
 
 /// One queue per key.
-pub(super) struct Turns<K> {
+pub(super) struct AttemptQueues<K> {
     lines: Mutex<HashMap<K, Line>>,
 }
 
@@ -36,13 +36,13 @@ impl Default for Line {
 }
 
 /// An entry in a queue, and its permit once granted. Released on drop.
-pub(super) struct Turn<'a, K: Copy + Eq + Hash> {
-    turns: &'a Turns<K>,
+pub(super) struct AttemptPermit<'a, K: Copy + Eq + Hash> {
+    turns: &'a AttemptQueues<K>,
     line: K,
     has_come: bool,
 }
 
-impl<K: Copy + Eq + Hash> Turns<K> {
+impl<K: Copy + Eq + Hash> AttemptQueues<K> {
     /// Creates an empty set of queues.
     pub(super) fn new() -> Self {
         Self {
@@ -56,14 +56,14 @@ impl<K: Copy + Eq + Hash> Turns<K> {
     }
 
     /// Waits for a permit in `line`, first come, first served. Cancel safe: a dropped call leaves the queue.
-    pub(super) async fn take(&self, line: K) -> Turn<'_, K> {
+    pub(super) async fn take(&self, line: K) -> AttemptPermit<'_, K> {
         let free = {
             let mut lines = self.lock();
             let joined = lines.entry(line).or_default();
             joined.people += 1;
             joined.free.clone()
         };
-        let mut turn = Turn {
+        let mut turn = AttemptPermit {
             turns: self,
             line,
             has_come: false,
@@ -77,7 +77,7 @@ impl<K: Copy + Eq + Hash> Turns<K> {
     }
 }
 
-impl<K: Copy + Eq + Hash> Drop for Turn<'_, K> {
+impl<K: Copy + Eq + Hash> Drop for AttemptPermit<'_, K> {
     fn drop(&mut self) {
         let mut lines = self.turns.lock();
         if let Entry::Occupied(mut line) = lines.entry(self.line) {
@@ -99,7 +99,7 @@ mod tests {
 
     #[test]
     fn each_line_has_its_own_turns_and_is_forgotten_with_the_last_of_it() {
-        let turns = Turns::new();
+        let turns = AttemptQueues::new();
         let take = |line| turns.take(line).now_or_never();
         let mut first: Vec<_> = (0..ATTEMPTS_AT_ONCE).map(|_| take('a').expect("its turn")).collect();
         assert!(take('a').is_none(), "more at once");

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use directory::limits::BACKUP_ERROR_BYTES_MAX;
-use directory::{BackupNews, BackupState, GroupBackup};
+use directory::{BackupProgress, BackupState, GroupBackup};
 use mail_model::{GroupId, LogIndex, LogPosition, NodeId, ReplicaId};
 use replication::Tap;
 use tokio::time::Instant;
@@ -19,9 +19,9 @@ use super::plan::{Facts, Lost, Waited};
 
 /// The backup state of one group on this node.
 #[derive(Default)]
-pub(super) struct Duty {
-    pub(super) log: Lane,
-    pub(super) base: Lane,
+pub(super) struct GroupState {
+    pub(super) log: JobSlot,
+    pub(super) base: JobSlot,
     /// The files that this node has written.
     written: GroupBackup,
     /// The archived position at the last check.
@@ -36,7 +36,7 @@ pub(super) struct Duty {
 
 /// The job slot for either the log or the bases of a group. Runs at most one job.
 #[derive(Default)]
-pub(super) struct Lane {
+pub(super) struct JobSlot {
     pub(super) job: Option<Job>,
     /// When the latest job began.
     pub(super) began: Option<Instant>,
@@ -51,7 +51,7 @@ struct Failure {
     pause: Duration,
 }
 
-impl Lane {
+impl JobSlot {
     /// Collects the job's progress. If the job found entries missing, returns the reason and the position.
     fn collect(&mut self, taps: &[Tap], written: &mut GroupBackup, pause_max: Duration) -> Option<(Lost, LogPosition)> {
         let job = self.job.take()?;
@@ -108,7 +108,7 @@ impl Lane {
     }
 }
 
-impl Duty {
+impl GroupState {
     /// Collects the jobs' progress and cancels obsolete jobs. Returns the log task and the base task to start.
     pub(super) fn look(
         &mut self,
@@ -205,13 +205,13 @@ impl Duty {
     }
 
     /// Returns the update for the directory, if the group's row is out of date.
-    pub(super) fn news(&self, row: &GroupBackup, node: NodeId, now_ms: u64) -> Option<BackupNews> {
+    pub(super) fn news(&self, row: &GroupBackup, node: NodeId, now_ms: u64) -> Option<BackupProgress> {
         let job = self.base.job.as_ref();
         let running = job.filter(|job| !job.is_probe && job.began.elapsed() >= BACKUP_EVERY);
         let running = running
             .map(Job::progress)
             .filter(|it| it.stepped.elapsed() < BACKUP_CLAIM_LASTS);
-        let news = BackupNews {
+        let news = BackupProgress {
             archived: self.written.archived,
             base: self.written.base,
             running_bytes: running.map(|it| it.added_bytes),

@@ -18,13 +18,13 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 use tokio_util::task::AbortOnDropHandle;
 
-use super::duty::Duty;
+use super::duty::GroupState;
 use super::job::{Job, Site};
 use super::limits::{
     BACKUP_BASES_AT_ONCE, BACKUP_EVERY, BACKUP_LOGS_AT_ONCE, BACKUP_NEWS_AT_ONCE, BACKUP_PAUSE, BACKUP_REPORT_EVERY,
 };
 use super::readback::Readback;
-use super::report::without_the_absent;
+use super::report::without_absent_nodes;
 use super::{BackupStatus, Target, wrappers};
 
 /// The backup worker of a node.
@@ -32,11 +32,11 @@ pub struct BackupKeeper(pub Arc<NodeContext>, pub Directory, pub BackupStatus);
 
 /// State carried from one round to the next.
 #[derive(Default)]
-struct Memory {
+struct WorkerState {
     /// The backup state, with the directory's applied index on this node before it was read.
     state: Option<(Option<Token>, BackupState)>,
     site: Option<(BackupPlace, Arc<Site>)>,
-    duties: BTreeMap<GroupId, Duty>,
+    duties: BTreeMap<GroupId, GroupState>,
     readback: Readback,
     report: Option<(Instant, AbortOnDropHandle<()>)>,
     is_failing: bool,
@@ -47,7 +47,7 @@ impl Worker for BackupKeeper {
     const NAME: &'static str = "backup";
 
     async fn work(&self) {
-        let (replicator, mut memory) = (&self.0.replicator, Memory::default());
+        let (replicator, mut memory) = (&self.0.replicator, WorkerState::default());
         self.reach_level().await;
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
@@ -81,7 +81,7 @@ impl BackupKeeper {
     }
 
     /// Rereads the directory if it may have changed, and opens the destination.
-    async fn read(&self, memory: &mut Memory, applied: Option<Token>) {
+    async fn read(&self, memory: &mut WorkerState, applied: Option<Token>) {
         let Self(local, directory, _) = self;
         if applied.is_none() || memory.state.as_ref().is_none_or(|(before, _)| *before != applied) {
             match directory.backup(Read::Local).await {
@@ -115,10 +115,10 @@ impl BackupKeeper {
     }
 
     /// Returns whether updates are waiting to be reported.
-    fn round(&self, memory: &mut Memory) -> bool {
+    fn round(&self, memory: &mut WorkerState) -> bool {
         let (local, now_ms) = (&self.0, now_ms());
         let Some((_, state)) = &memory.state else { return false };
-        let state = without_the_absent(local, state.clone(), now_ms);
+        let state = without_absent_nodes(local, state.clone(), now_ms);
         memory.duties.retain(|group, _| state.groups.contains_key(group));
         if let Some((_, site)) = &memory.site {
             start_jobs(site, &state, &mut memory.duties, now_ms);
@@ -138,14 +138,14 @@ impl BackupKeeper {
     }
 
     /// Emits one event when failures start and one when they end.
-    fn note_failure(&self, memory: &mut Memory) {
+    fn note_failure(&self, memory: &mut WorkerState) {
         let NodeContext {
             journal,
             name: node,
             id,
             ..
         } = &*self.0;
-        let error = memory.duties.values().find_map(Duty::error);
+        let error = memory.duties.values().find_map(GroupState::error);
         let was_failing = std::mem::replace(&mut memory.is_failing, error.is_some());
         match error {
             Some((_, why)) if !was_failing => {
@@ -162,10 +162,10 @@ impl BackupKeeper {
 
     /// Reports the updates of all groups in one command, unless the last report is in flight or too recent. Returns whether there
     /// are updates.
-    fn report(&self, memory: &mut Memory, state: &BackupState, now_ms: u64) -> bool {
+    fn report(&self, memory: &mut WorkerState, state: &BackupState, now_ms: u64) -> bool {
         let node = self.0.id;
         let news =
-            |(group, duty): (&GroupId, &Duty)| Some((*group, duty.news(state.groups.get(group)?, node, now_ms)?));
+            |(group, duty): (&GroupId, &GroupState)| Some((*group, duty.news(state.groups.get(group)?, node, now_ms)?));
         let groups = Vec::from_iter(memory.duties.iter().filter_map(news).take(BACKUP_NEWS_AT_ONCE));
         if groups.is_empty() {
             return false;
@@ -186,7 +186,7 @@ impl BackupKeeper {
 }
 
 /// Starts due jobs, up to the concurrency limits. This node's own groups come first, then those that have waited longest.
-fn start_jobs(site: &Arc<Site>, state: &BackupState, duties: &mut BTreeMap<GroupId, Duty>, now_ms: u64) {
+fn start_jobs(site: &Arc<Site>, state: &BackupState, duties: &mut BTreeMap<GroupId, GroupState>, now_ms: u64) {
     let (mut logs, mut bases) = (Vec::new(), Vec::new());
     for &group in state.groups.keys() {
         let (duty, taps) = (duties.entry(group).or_default(), site.local.replicator.taps(group));
@@ -197,7 +197,7 @@ fn start_jobs(site: &Arc<Site>, state: &BackupState, duties: &mut BTreeMap<Group
     }
     let mut started = Vec::new();
     for (mut due, most, is_base) in [(bases, BACKUP_BASES_AT_ONCE, true), (logs, BACKUP_LOGS_AT_ONCE, false)] {
-        let is_busy = |duty: &&Duty| if is_base { &duty.base } else { &duty.log }.job.is_some();
+        let is_busy = |duty: &&GroupState| if is_base { &duty.base } else { &duty.log }.job.is_some();
         let room = most.saturating_sub(duties.values().filter(is_busy).count());
         due.retain(|((.., group), ..)| !started.contains(group));
         due.sort_by_key(|(order, ..)| *order);

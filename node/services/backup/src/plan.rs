@@ -88,7 +88,7 @@ impl Facts<'_> {
     /// A node that reports an error may have the entries and only be unable to write them.
     pub(super) fn accepts_gap(&self) -> bool {
         let is_other_failing = self.row.error.as_ref().is_some_and(|error| error.node != self.node);
-        let turns = self.log_every() + turn_of(BACKUP_RANKS_MAX) + BACKUP_TAKE_OVER;
+        let turns = self.log_every() + takeover_delay(BACKUP_RANKS_MAX) + BACKUP_TAKE_OVER;
         let patience = match (self.is_alone, is_other_failing) {
             (true, _) => Duration::ZERO,
             (false, false) => turns,
@@ -104,13 +104,13 @@ impl Facts<'_> {
             true => Duration::ZERO,
             false => self.log_every(),
         };
-        let is_turn = self.is_first() || waited.log >= pause + turn_of(self.rank);
+        let is_turn = self.is_first() || waited.log >= pause + takeover_delay(self.rank);
         self.has_entries() && self.lost.is_none() && is_turn && waited.since_log >= pause
     }
 
     /// Whether this node begins a base now.
     pub(super) fn wants_base(&self, waited: Waited) -> bool {
-        let is_turn = self.is_first() || waited.base >= turn_of(self.rank);
+        let is_turn = self.is_first() || waited.base >= takeover_delay(self.rank);
         !self.is_claimed()
             && match self.lost {
                 Some((Lost::Purged, _)) => self.accepts_gap(),
@@ -128,7 +128,7 @@ impl Facts<'_> {
 }
 
 /// How long a replica of this rank waits for those ranked before it.
-fn turn_of(rank: usize) -> Duration {
+fn takeover_delay(rank: usize) -> Duration {
     BACKUP_TAKE_OVER.saturating_mul(u32::try_from(rank.min(BACKUP_RANKS_MAX)).unwrap_or(u32::MAX))
 }
 

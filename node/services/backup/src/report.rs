@@ -28,7 +28,7 @@ pub struct Seen {
 }
 
 /// Drops the errors and claims of dead or removed nodes, which cannot withdraw them.
-pub fn without_the_absent(local: &NodeContext, mut state: BackupState, now_ms: u64) -> BackupState {
+pub fn without_absent_nodes(local: &NodeContext, mut state: BackupState, now_ms: u64) -> BackupState {
     let (health, inventory) = (local.replicator.health(), local.machines.now());
     let is_absent = |node| health.dead.contains(&node) || inventory.has_removed(node);
     let is_old = |told_ms| Duration::from_millis(now_ms.saturating_sub(told_ms)) >= BACKUP_CLAIM_LASTS;

@@ -18,7 +18,7 @@ use mail_model::{GroupId, Level, LevelMark};
 use mailstore::command::{EnsureAccount, Reopen, Reopened};
 use node_base::events::EventKind;
 use node_base::limits::BLOCK_CACHE_BYTES;
-use replication::{GroupPlan, Refounding, Seeding, piece};
+use replication::{GroupPlan, Rebootstrap, Seeding, piece};
 use shelf::{ReplicaStore, SharedPool};
 
 use super::limits::{SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE};
@@ -77,7 +77,7 @@ impl<'a> Seeder<'a> {
             }
         };
         let count = commands.len();
-        let first = Refounding {
+        let first = Rebootstrap {
             members,
             level: LevelMark::of(Level::BACKUP),
             time_ms: self.restored.time_ms,

@@ -10,7 +10,7 @@ use mail_model::AccountId;
 use mailstore::DeliveryId;
 use mailstore::front::Accepted;
 
-use super::outcome::{Kept, Outcome};
+use super::outcome::{Outcome, StoredIn};
 use super::resolve::Destination;
 use super::{Refusal, Transaction};
 
@@ -37,7 +37,7 @@ impl Answer {
             match outcome {
                 Ok(kept) => {
                     firsts.push(kept.brought_before(own).unwrap_or(own));
-                    is_queued |= !matches!(kept, Kept::Here(Accepted::Placed(_)));
+                    is_queued |= !matches!(kept, StoredIn::Here(Accepted::Placed(_)));
                 }
                 Err(failure) => {
                     // Prefer `Later`, which is not the recipient's fault and may clear sooner. A permanent refusal has the lowest
@@ -113,7 +113,7 @@ mod tests {
     const FIRST: DeliveryId = DeliveryId([2; 16]);
 
     fn placed(delivery: DeliveryId) -> Outcome {
-        Ok(Kept::Here(Accepted::Placed(Placed {
+        Ok(StoredIn::Here(Accepted::Placed(Placed {
             mailbox: MailboxId(1),
             uid_validity: UidValidity::MIN,
             uid: Uid::MIN,
@@ -124,7 +124,7 @@ mod tests {
 
     fn queued(delivery: DeliveryId) -> Outcome {
         let source = GroupId(1);
-        Ok(Kept::Here(Accepted::Queued(Queued { source, delivery })))
+        Ok(StoredIn::Here(Accepted::Queued(Queued { source, delivery })))
     }
 
     #[test]
@@ -135,8 +135,8 @@ mod tests {
         let over = || Err(Failure::Store(Rejection::OverQuota.into()));
         let no_space = || Err(Failure::Store(StoreError::NoSpace(String::new())));
         let lost = || Err(Failure::Store(StoreError::Uncertain(String::new())));
-        let leaves = || Ok(Kept::Outbound(Enqueued::Leaves));
-        let has_left = || Ok(Kept::Outbound(Enqueued::Repeated(FIRST)));
+        let leaves = || Ok(StoredIn::Outbound(Enqueued::Leaves));
+        let has_left = || Ok(StoredIn::Outbound(Enqueued::Repeated(FIRST)));
         for (outcomes, expected) in [
             (vec![placed(OWN), leaves()], Answer::Queued(OWN)),
             (vec![placed(FIRST), has_left()], Answer::DeliveredBefore(FIRST)),

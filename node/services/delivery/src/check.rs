@@ -14,7 +14,7 @@ use super::limits::{QUOTA_WITHIN, QUOTAS_AT_ONCE};
 
 /// Whether an account can take a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Room {
+pub(super) enum QuotaCheck {
     /// The message fits, or the quota could not be read.
     Left,
     /// The message does not fit until the owner frees space.
@@ -30,13 +30,13 @@ pub(super) async fn rooms(
     accounts: &[Recipient],
     bytes: u64,
     mute: &mut BTreeSet<GroupId>,
-) -> Vec<Room> {
+) -> Vec<QuotaCheck> {
     let deadline = Instant::now() + QUOTA_WITHIN;
     let asked = |recipient: Recipient| {
         let is_mute = mute.contains(&recipient.group);
         async move {
             if is_mute {
-                return Ok(Room::Left);
+                return Ok(QuotaCheck::Left);
             }
             let account = store.account(recipient.account, recipient.group);
             match timeout_at(deadline, account.quota(Freshness::Seen)).await {
@@ -47,28 +47,28 @@ pub(super) async fn rooms(
     };
     let asked: Vec<_> = accounts.iter().cloned().map(asked).collect();
     let answers: Vec<_> = stream::iter(asked).buffered(QUOTAS_AT_ONCE).collect().await;
-    let told = |answer: Result<Room, GroupId>| {
+    let told = |answer: Result<QuotaCheck, GroupId>| {
         answer.unwrap_or_else(|group| {
             mute.insert(group);
-            Room::Left
+            QuotaCheck::Left
         })
     };
     answers.into_iter().map(told).collect()
 }
 
 /// Applies the stricter of the account's own quota and the quota in the directory.
-fn room(held: &Quota, quota_bytes: Option<u64>, bytes: u64) -> Room {
+fn room(held: &Quota, quota_bytes: Option<u64>, bytes: u64) -> QuotaCheck {
     let quota_bytes = match (held.quota_bytes, quota_bytes) {
         (Some(one), Some(other)) => Some(one.min(other)),
         (one, other) => one.or(other),
     };
     let quota = Quota { quota_bytes, ..*held };
     if quota.fits(bytes) {
-        Room::Left
+        QuotaCheck::Left
     } else if quota_bytes.is_some_and(|all| bytes > all) && bytes > 1 {
-        Room::TooSmall
+        QuotaCheck::TooSmall
     } else {
-        Room::Full
+        QuotaCheck::Full
     }
 }
 
@@ -89,13 +89,13 @@ mod tests {
             has_most_messages: None,
         };
         for (own, policy, used, bytes, expected) in [
-            (None, None, u64::MAX, 1, Room::Left),
-            (Some(10), None, 9, 1, Room::Left),
-            (Some(10), None, 10, 1, Room::Full),
-            (None, Some(10), 10, 1, Room::Full),
-            (Some(20), Some(10), 5, 6, Room::Full),
-            (Some(10), Some(20), 5, 11, Room::TooSmall),
-            (Some(0), None, 0, 1, Room::Full),
+            (None, None, u64::MAX, 1, QuotaCheck::Left),
+            (Some(10), None, 9, 1, QuotaCheck::Left),
+            (Some(10), None, 10, 1, QuotaCheck::Full),
+            (None, Some(10), 10, 1, QuotaCheck::Full),
+            (Some(20), Some(10), 5, 6, QuotaCheck::Full),
+            (Some(10), Some(20), 5, 11, QuotaCheck::TooSmall),
+            (Some(0), None, 0, 1, QuotaCheck::Full),
         ] {
             let found = room(&held(own, used), policy, bytes);
             assert_eq!(found, expected, "{own:?} {policy:?} {used} {bytes}");

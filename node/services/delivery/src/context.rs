@@ -7,7 +7,7 @@ use node_base::settings::Settings;
 use node_base::time_zone::ClusterZone;
 use screening::Screening;
 
-use crate::WayOut;
+use crate::RelayPolicy;
 use crate::log::DeliveryLog;
 /// What a delivery uses to resolve, screen, store and queue a message.
 pub struct DeliveryContext {
@@ -20,7 +20,7 @@ pub struct DeliveryContext {
     /// Signs outgoing mail.
     pub dkim: Dkim,
     /// Decides who may send to other sites.
-    pub way_out: WayOut,
+    pub way_out: RelayPolicy,
     /// Checks and filters incoming mail.
     pub screening: Screening,
     /// One line per accepted or refused recipient.

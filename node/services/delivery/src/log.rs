@@ -22,7 +22,7 @@ use std::sync::mpsc::{self, SyncSender};
 
 use limits::{FLUSH_WITHIN, RECORDS_QUEUED_MAX};
 use tokio::task::spawn_blocking;
-use writer::{Order, Writer};
+use writer::{Writer, WriterCommand};
 
 pub use reader::{Found, Query};
 pub use record::{AttemptResult, DeliveryRecord, LoggedOutcome};
@@ -38,7 +38,7 @@ pub struct DeliveryLog {
 
 struct Inner {
     dir: PathBuf,
-    orders: SyncSender<Order>,
+    orders: SyncSender<WriterCommand>,
 }
 
 impl DeliveryLog {
@@ -61,7 +61,12 @@ impl DeliveryLog {
     /// Queues a record for writing.
     pub fn record(&self, mut record: DeliveryRecord) {
         record.clip();
-        if self.inner.orders.try_send(Order::Write(Box::new(record))).is_err() {
+        if self
+            .inner
+            .orders
+            .try_send(WriterCommand::Write(Box::new(record)))
+            .is_err()
+        {
             writer::count_lost(1);
         }
     }
@@ -90,7 +95,7 @@ impl DeliveryLog {
 impl Inner {
     fn flush(&self) {
         let (done, is_done) = mpsc::sync_channel(1);
-        if self.orders.try_send(Order::Flush(done)).is_ok() {
+        if self.orders.try_send(WriterCommand::Flush(done)).is_ok() {
             // A timeout means that the disk is slow, or the writer has ended; what is in the files can be read anyway.
             let _ = is_done.recv_timeout(FLUSH_WITHIN);
         }

@@ -8,7 +8,7 @@ use mail_message::{Author, Field, FieldReader, HeaderFilter};
 use mail_model::Address;
 use mailstore::StoreError;
 use mailstore::front::{BodyWriter, Footprint};
-use screening::{ContentWriter, Forgeries};
+use screening::{ContentWriter, ForgedResultsFilter};
 
 use super::Refusal;
 use super::limits::FIELDS_READ_BYTES;
@@ -36,7 +36,7 @@ pub struct Message {
     /// The octets as received, if the message is screened.
     pub(super) content: Option<Box<ContentWriter>>,
     /// Until the message is whole, if the site writes Authentication-Results.
-    pub(super) forgeries: Option<Box<Forgeries>>,
+    pub(super) forgeries: Option<Box<ForgedResultsFilter>>,
     /// Until the body has begun.
     removal: Option<Box<HeaderFilter>>,
     /// Of a submitted message, until it is whole.

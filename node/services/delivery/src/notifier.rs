@@ -14,10 +14,10 @@ use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::command::{OutgoingTo, SomeRecipients};
 use mailstore::front::{OwnMessage, OwnOutgoing, OwnRecipient};
-use mailstore::record::{Forwarded, LocalCopy, NoticesTo, Originator, OutboundEnvelope};
+use mailstore::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope};
 use mailstore::{Mailstore, StoreError};
 
-use super::WayOut;
+use super::RelayPolicy;
 use crate::DeliveryContext;
 
 /// Resolves the recipients of DSNs and delivers to them. Cheap to clone.
@@ -25,17 +25,17 @@ use crate::DeliveryContext;
 pub struct Notifier {
     pub store: Mailstore,
     pub directory: Directory,
-    pub way_out: WayOut,
+    pub way_out: RelayPolicy,
     pub dkim: Dkim,
 }
 
 /// The recipients of one DSN.
-pub struct Readers {
+pub struct NoticeRecipients {
     accounts: Vec<Recipient>,
     elsewhere: Vec<Mailbox>,
 }
 
-impl Readers {
+impl NoticeRecipients {
     /// Without those at other sites; `None` if nobody is left.
     pub fn here(mut self) -> Option<Self> {
         self.elsewhere.clear();
@@ -45,7 +45,7 @@ impl Readers {
 
 /// Why a DSN could not be sent yet.
 #[derive(Debug, thiserror::Error)]
-pub enum Untold {
+pub enum NotifyError {
     #[error(transparent)]
     Unresolved(#[from] Unresolved),
     #[error(transparent)]
@@ -69,8 +69,8 @@ impl Notifier {
     }
 
     /// Resolves the recipients of a DSN to a sender; `None` if the sender cannot or must not be notified.
-    pub async fn sender(&self, to: &NoticesTo) -> Result<Option<Readers>, Untold> {
-        let (NoticesTo::Known(sender) | NoticesTo::Unproven(sender)) = to else {
+    pub async fn sender(&self, to: &DsnTarget) -> Result<Option<NoticeRecipients>, NotifyError> {
+        let (DsnTarget::Known(sender) | DsnTarget::Unproven(sender)) = to else {
             return Ok(None);
         };
         let Some(address) = sender.address() else {
@@ -78,9 +78,9 @@ impl Notifier {
         };
         match self.directory.resolve(&address).await {
             Ok(route) => self.readers(route).await.map(Some),
-            Err(Unresolved::NoSuchDomain) if matches!(to, NoticesTo::Known(_)) && self.may_leave().await? => {
+            Err(Unresolved::NoSuchDomain) if matches!(to, DsnTarget::Known(_)) && self.may_leave().await? => {
                 let (accounts, elsewhere) = (Vec::new(), vec![sender.clone()]);
-                Ok(Some(Readers { accounts, elsewhere }))
+                Ok(Some(NoticeRecipients { accounts, elsewhere }))
             }
             Err(error) if error.is_permanent() => Ok(None),
             Err(error) => Err(error.into()),
@@ -88,12 +88,17 @@ impl Notifier {
     }
 
     /// Resolves the recipients of the postmaster's mail.
-    pub async fn postmaster(&self) -> Result<Readers, Untold> {
+    pub async fn postmaster(&self) -> Result<NoticeRecipients, NotifyError> {
         self.readers(self.directory.resolve_postmaster().await?).await
     }
 
     /// Stores a DSN in the local mailboxes, ignoring their quota, and queues it in `group` for remote recipients.
-    pub async fn send(&self, readers: &Readers, notice: &OwnMessage<'_>, group: GroupId) -> Result<(), Untold> {
+    pub async fn send(
+        &self,
+        readers: &NoticeRecipients,
+        notice: &OwnMessage<'_>,
+        group: GroupId,
+    ) -> Result<(), NotifyError> {
         self.send_bounce(readers, notice, group, None).await
     }
 
@@ -101,11 +106,11 @@ impl Notifier {
     /// kept for them if the bounce reaches no mailbox here, and fails at another site.
     pub async fn send_bounce(
         &self,
-        readers: &Readers,
+        readers: &NoticeRecipients,
         notice: &OwnMessage<'_>,
         group: GroupId,
         lost: Option<SomeRecipients>,
-    ) -> Result<(), Untold> {
+    ) -> Result<(), NotifyError> {
         self.store
             .place_own(notice, readers.accounts.iter().map(addressed))
             .await?;
@@ -118,7 +123,7 @@ impl Notifier {
             is_utf8: readers.elsewhere.iter().any(|to| !to.local().is_ascii()),
             prefix: self.dkim.sign_whole(notice.bytes).await?.into_bytes(),
             originator: Originator::Cluster,
-            notices_to: NoticesTo::Nobody,
+            notices_to: DsnTarget::Nobody,
         };
         let bounces = lost.filter(|_| readers.accounts.is_empty());
         let to = |mailbox: &Mailbox| OutgoingTo {
@@ -139,14 +144,14 @@ impl Notifier {
         Ok(self.store.send_own(group, notice, outgoing).await?)
     }
 
-    async fn readers(&self, route: directory::Route) -> Result<Readers, Untold> {
+    async fn readers(&self, route: directory::Route) -> Result<NoticeRecipients, NotifyError> {
         let may_leave = !route.elsewhere.is_empty() && self.may_leave().await?;
         let forwards = route.elsewhere.iter().filter(|_| may_leave);
         let elsewhere = forwards.filter_map(Forward::mailbox);
         if route.accounts.is_empty() && !may_leave {
-            return Err(Untold::NoWayOut);
+            return Err(NotifyError::NoWayOut);
         }
-        Ok(Readers {
+        Ok(NoticeRecipients {
             elsewhere: elsewhere.collect(),
             accounts: route.accounts,
         })

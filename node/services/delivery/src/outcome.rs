@@ -47,18 +47,18 @@ pub enum Refusal {
 }
 
 /// The outcome for one addressee.
-pub(super) type Outcome = Result<Kept, Failure>;
+pub(super) type Outcome = Result<StoredIn, Failure>;
 
 /// Where the message is for an addressee.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Kept {
+pub(super) enum StoredIn {
     /// In the mailbox of an account, or on its way there.
     Here(Accepted),
     /// In the queue for other sites.
     Outbound(Enqueued),
 }
 
-impl Kept {
+impl StoredIn {
     /// The transaction that brought it, if that is known to be another one than `own`.
     pub(super) fn brought_before(&self, own: DeliveryId) -> Option<DeliveryId> {
         match self {

@@ -18,21 +18,21 @@ use mailstore::Allowance;
 use mailstore::command::OutgoingTo;
 use mailstore::front::Outgoing;
 use mailstore::limits::SOURCES_TRIED;
-use mailstore::record::{Forwarded, LocalCopy, NoticesTo, Originator, OutboundEnvelope, StoredSender};
+use mailstore::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope, StoredSender};
 use replication::PIECE_BYTES;
 use screening::JUNK_FIELD;
 use tokio::time::timeout;
 
-use super::check::Room;
+use super::check::QuotaCheck;
 use super::limits::QUOTA_WITHIN;
-use super::resolve::{Destination, Way};
+use super::resolve::{Destination, RemoteReason};
 use super::screen::is_junk;
-use super::transaction::Taken;
+use super::transaction::AcceptedRecipient;
 use super::{Refusal, Relayer, Transaction};
 
 impl Transaction {
     /// The recipients elsewhere, once for each recipient that leads there.
-    pub(super) fn elsewhere(&self) -> impl Iterator<Item = (&Taken, &Mailbox, &Way)> {
+    pub(super) fn elsewhere(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Mailbox, &RemoteReason)> {
         self.addressees().filter_map(|(taken, destination)| match destination {
             Destination::Account(_) => None,
             Destination::Elsewhere(mailbox, way) => Some((taken, mailbox, way)),
@@ -41,7 +41,7 @@ impl Transaction {
 
     /// The client, if it has named a recipient elsewhere.
     fn relayer(&self) -> Option<Relayer> {
-        let has_named = self.elsewhere().any(|(.., way)| *way == Way::Named);
+        let has_named = self.elsewhere().any(|(.., way)| *way == RemoteReason::Named);
         self.origin.relayer.filter(|_| has_named)
     }
 
@@ -104,7 +104,7 @@ impl Transaction {
         &self,
         date: InternalDate,
         signatures: &str,
-        rooms: &[Room],
+        rooms: &[QuotaCheck],
     ) -> Result<Option<Outgoing>, Refusal> {
         let Some(originator) = self.originator() else {
             return Ok(None);
@@ -132,9 +132,12 @@ impl Transaction {
         }))
     }
 
-    fn outgoing_recipients(&self, rooms: &[Room], knows_forwarding: bool) -> Vec<OutgoingTo> {
+    fn outgoing_recipients(&self, rooms: &[QuotaCheck], knows_forwarding: bool) -> Vec<OutgoingTo> {
         // A copy that waits for quota may never arrive.
-        let with_room = self.accounts().zip(rooms).filter(|(_, room)| **room == Room::Left);
+        let with_room = self
+            .accounts()
+            .zip(rooms)
+            .filter(|(_, room)| **room == QuotaCheck::Left);
         let mut with_room = BTreeSet::from_iter(with_room.map(|((_, to), _)| to.account));
         // Nobody reads a copy in Junk.
         let in_junk = self.screened().filter(|(.., verdict)| verdict.is_some_and(is_junk));
@@ -142,10 +145,10 @@ impl Transaction {
             with_room.remove(&to.account);
         }
         let has_copy = |to: &Destination| to.account().is_some_and(|to| with_room.contains(&to.account));
-        let to = |(taken, mailbox, way): (&Taken, &Mailbox, &Way)| {
+        let to = |(taken, mailbox, way): (&AcceptedRecipient, &Mailbox, &RemoteReason)| {
             let (dsn, forwarded) = match way {
-                Way::Named | Way::Returned(_) => (taken.passed_on(), None),
-                Way::Forwarded(_, through) => {
+                RemoteReason::Named | RemoteReason::Returned(_) => (taken.passed_on(), None),
+                RemoteReason::Forwarded(_, through) => {
                     let copy = match taken.destinations.iter().any(has_copy) {
                         true => LocalCopy::InMailbox,
                         false => LocalCopy::Missing,
@@ -170,11 +173,11 @@ impl Transaction {
         recipients
     }
 
-    pub(super) fn notices_to(&self) -> NoticesTo {
+    pub(super) fn notices_to(&self) -> DsnTarget {
         match (&self.sender, self.origin.relayer.is_some() || self.is_sender_confirmed) {
-            (ReversePath::Null, _) => NoticesTo::Nobody,
-            (ReversePath::Mailbox(sender), true) => NoticesTo::Known(sender.clone()),
-            (ReversePath::Mailbox(sender), false) => NoticesTo::Unproven(sender.clone()),
+            (ReversePath::Null, _) => DsnTarget::Nobody,
+            (ReversePath::Mailbox(sender), true) => DsnTarget::Known(sender.clone()),
+            (ReversePath::Mailbox(sender), false) => DsnTarget::Unproven(sender.clone()),
         }
     }
 
@@ -204,7 +207,9 @@ impl Transaction {
     fn outgoing_prefix(&self, date: InternalDate) -> String {
         let mut ways = self.elsewhere().map(|(.., way)| way);
         let delivered_to = match ways.next() {
-            Some(Way::Forwarded(by, _)) if ways.all(|way| matches!(way, Way::Forwarded(other, _) if other == by)) => {
+            Some(RemoteReason::Forwarded(by, _))
+                if ways.all(|way| matches!(way, RemoteReason::Forwarded(other, _) if other == by)) =>
+            {
                 delivered_to_field(by)
             }
             _ => String::new(),
@@ -225,7 +230,10 @@ impl Transaction {
             Some(Relayer::Host(_)) | None => None,
         };
         let directory::Allowance { per_hour, per_day } = own.unwrap_or(self.context.way_out.allowance());
-        let named = self.elsewhere().filter(|(.., way)| **way == Way::Named).count();
+        let named = self
+            .elsewhere()
+            .filter(|(.., way)| **way == RemoteReason::Named)
+            .count();
         let cost = u32::try_from(named.max(1)).unwrap_or(u32::MAX);
         Ok(Allowance {
             cost,
@@ -237,7 +245,7 @@ impl Transaction {
     /// Whether every recipient has forwarded this message before, as its Delivered-To fields say. If only some have, it goes on,
     /// since the others must get it: the count of Received fields ends that loop.
     pub(super) fn is_looping(&self, delivered_to: &[Address]) -> bool {
-        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Elsewhere(_, Way::Forwarded(by, _)) if delivered_to.contains(by));
+        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Elsewhere(_, RemoteReason::Forwarded(by, _)) if delivered_to.contains(by));
         self.recipients
             .iter()
             .all(|taken| taken.destinations.iter().any(has_forwarded))

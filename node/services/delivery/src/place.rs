@@ -6,7 +6,7 @@ use mailstore::front::{BodyWriter, DeliverRecipient, Deliveries, Delivery, OpenD
 use mailstore::{Mailstore, Rejection, StoreError};
 use tokio::time::{Instant, timeout_at};
 
-use super::outcome::{Failure, Kept, Outcome};
+use super::outcome::{Failure, Outcome, StoredIn};
 
 /// The store's result for a message.
 pub(super) struct Placed {
@@ -46,10 +46,10 @@ fn placed(delivered: Deliveries) -> Placed {
     let here = delivered.answers.into_iter();
     Placed {
         here: here
-            .map(|answer| answer.map(Kept::Here).map_err(Failure::Store))
+            .map(|answer| answer.map(StoredIn::Here).map_err(Failure::Store))
             .collect(),
         others: match delivered.outgoing {
-            Some(Ok(enqueued)) => Ok(Kept::Outbound(enqueued)),
+            Some(Ok(enqueued)) => Ok(StoredIn::Outbound(enqueued)),
             Some(Err(error)) if error.rejection() == Some(Rejection::OverQuota) => Err(Failure::TooMuchHeld),
             Some(Err(error)) => Err(Failure::Store(error)),
             None => Err(Failure::Late),

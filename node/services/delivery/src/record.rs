@@ -10,7 +10,7 @@ use node_base::clock::now_ms;
 use screening::Verdict;
 
 use super::Transaction;
-use super::outcome::{Kept, Outcome};
+use super::outcome::{Outcome, StoredIn};
 use super::resolve::Destination;
 use crate::log::{DeliveryRecord, LoggedOutcome};
 
@@ -19,7 +19,7 @@ const MAILBOX_FULL: &str = "4.2.2";
 
 /// Message metadata for the delivery log.
 #[derive(Default)]
-pub(super) struct Facts {
+pub(super) struct MessageInfo {
     pub(super) message_id: Option<String>,
     /// Zero where it never came whole.
     pub(super) bytes: u64,
@@ -27,7 +27,7 @@ pub(super) struct Facts {
 
 impl Transaction {
     /// Logs the outcome for each addressee of a complete message, in order.
-    pub(super) fn record_settled(&self, facts: &Facts, outcomes: &[Outcome]) {
+    pub(super) fn record_settled(&self, facts: &MessageInfo, outcomes: &[Outcome]) {
         for ((taken, destination, verdict), outcome) in self.screened().zip(outcomes) {
             let outcome = match outcome {
                 Ok(kept) => accepted_as(destination, kept, self.id),
@@ -40,7 +40,7 @@ impl Transaction {
     /// Logs the outcome for one recipient at these destinations.
     pub(super) fn record(
         &self,
-        facts: &Facts,
+        facts: &MessageInfo,
         given: &ForwardPath,
         destinations: &[Destination],
         outcome: LoggedOutcome,
@@ -95,10 +95,10 @@ pub(super) fn text_of(sender: &ReversePath) -> String {
     }
 }
 
-fn accepted_as(destination: &Destination, kept: &Kept, own: DeliveryId) -> LoggedOutcome {
+fn accepted_as(destination: &Destination, kept: &StoredIn, own: DeliveryId) -> LoggedOutcome {
     let first = kept.brought_before(own).map(|first| first.to_string());
     match (destination, kept) {
-        (Destination::Account(to), Kept::Here(Accepted::Placed(placed))) => {
+        (Destination::Account(to), StoredIn::Here(Accepted::Placed(placed))) => {
             LoggedOutcome::placed(to.account, placed, first)
         }
         (Destination::Account(to), _) => LoggedOutcome::Accepted {
@@ -111,7 +111,7 @@ fn accepted_as(destination: &Destination, kept: &Kept, own: DeliveryId) -> Logge
         },
         (Destination::Elsewhere(to, _), _) => LoggedOutcome::Queued {
             to: to.to_string(),
-            held: matches!(kept, Kept::Outbound(Enqueued::Held(_))),
+            held: matches!(kept, StoredIn::Outbound(Enqueued::Held(_))),
             first,
         },
     }

@@ -21,12 +21,12 @@ pub(super) enum Destination {
     /// An account of this cluster.
     Account(directory::Recipient),
     /// An address at another site.
-    Elsewhere(Mailbox, Way),
+    Elsewhere(Mailbox, RemoteReason),
 }
 
 /// Why a message goes to a remote address.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Way {
+pub(super) enum RemoteReason {
     /// The client has named it.
     Named,
     /// This local address forwards to it, through these accounts.
@@ -35,7 +35,7 @@ pub(super) enum Way {
     Returned(Address),
 }
 
-impl Way {
+impl RemoteReason {
     /// The address here by which the message leaves.
     pub(super) fn by(&self) -> Option<&Address> {
         match self {
@@ -64,9 +64,8 @@ impl Destination {
     /// The accounts that forward the message there.
     pub(super) fn through(&self) -> &[Forwarder] {
         match self {
-            Self::Account(directory::Recipient { through, .. }) | Self::Elsewhere(_, Way::Forwarded(_, through)) => {
-                through
-            }
+            Self::Account(directory::Recipient { through, .. })
+            | Self::Elsewhere(_, RemoteReason::Forwarded(_, through)) => through,
             Self::Elsewhere(..) => &[],
         }
     }
@@ -96,7 +95,9 @@ impl Transaction {
         if is_bounce && let Some(destinations) = self.way_back(mailbox).await? {
             return Ok(destinations);
         }
-        let found = self.find(mailbox, self.origin.relayer.map(|_| Way::Named)).await;
+        let found = self
+            .find(mailbox, self.origin.relayer.map(|_| RemoteReason::Named))
+            .await;
         if is_bounce || found != Err(Refusal::NoSuchRecipient) {
             return found;
         }
@@ -106,7 +107,7 @@ impl Transaction {
     }
 
     /// Returns the destinations of `mailbox`. It may itself be remote only if `way` is given.
-    async fn find(&self, mailbox: &Mailbox, way: Option<Way>) -> Result<Vec<Destination>, Refusal> {
+    async fn find(&self, mailbox: &Mailbox, way: Option<RemoteReason>) -> Result<Vec<Destination>, Refusal> {
         let resolved = match mailbox.address() {
             Some(address) => self.context.directory.resolve(&address).await,
             // An address literal: the domain is none of ours.
@@ -130,7 +131,12 @@ impl Transaction {
             tracing::warn!("a recipient is deferred: it leads to another site, and the cluster file has no [outbound]");
             return Err(Refusal::Later);
         }
-        let forwarded = |to: Forward| Some(Destination::Elsewhere(to.mailbox()?, Way::Forwarded(to.by, to.through)));
+        let forwarded = |to: Forward| {
+            Some(Destination::Elsewhere(
+                to.mailbox()?,
+                RemoteReason::Forwarded(to.by, to.through),
+            ))
+        };
         let forwarded = elsewhere.into_iter().filter_map(forwarded);
         Ok(accounts
             .into_iter()
@@ -154,7 +160,7 @@ impl Transaction {
             sender = stored.map_err(|_| Refusal::Later)?;
         }
         match sender.zip(by) {
-            Some((sender, by)) => self.find(&sender, Some(Way::Returned(by))).await.map(Some),
+            Some((sender, by)) => self.find(&sender, Some(RemoteReason::Returned(by))).await.map(Some),
             None => Ok(None),
         }
     }

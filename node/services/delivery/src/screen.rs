@@ -10,11 +10,11 @@ use std::ops::Range;
 
 use mail_model::GroupId;
 use net::connection::Peer;
-use screening::{ContentWriter, Envelope, Fate, Finding, Recipient, Verdict, verdicts};
+use screening::{ContentWriter, Disposition, Envelope, Finding, Recipient, Verdict, verdicts};
 
-use super::record::Facts;
+use super::record::MessageInfo;
 use super::resolve::Destination;
-use super::transaction::Taken;
+use super::transaction::AcceptedRecipient;
 use super::{Answer, Refusal, Transaction};
 
 impl Transaction {
@@ -66,14 +66,11 @@ impl Transaction {
     }
 
     /// Gives each addressee a verdict, and removes the refused recipients. Returns the refusal, if any, for each reply.
-    pub(super) async fn screen(&mut self, content: ContentWriter, facts: &Facts) -> Vec<Option<Refusal>> {
+    pub(super) async fn screen(&mut self, content: ContentWriter, facts: &MessageInfo) -> Vec<Option<Refusal>> {
         let findings = match self.findings(content).await {
             Ok(findings) => findings,
             Err(error) => {
-                tracing::warn!(
-                    id = self.id_text,
-                    "failed to screen a message, deferred: {error:#}"
-                );
+                tracing::warn!(id = self.id_text, "failed to screen a message, deferred: {error:#}");
                 vec![Finding::failure(&error)]
             }
         };
@@ -132,7 +129,7 @@ impl Transaction {
     }
 }
 
-impl Taken {
+impl AcceptedRecipient {
     /// Stops forwarding Junk if an account behind this address then has the message.
     fn keep_junk_here(&mut self) {
         if !self.verdicts.iter().any(is_junk) {
@@ -169,14 +166,14 @@ fn unwilling_forwarder(destination: &Destination, verdict: &Verdict) -> Option<d
 }
 
 pub(super) fn is_junk(verdict: &Verdict) -> bool {
-    verdict.fate == Fate::Junk
+    verdict.fate == Disposition::Junk
 }
 
 fn refusal(verdict: &Verdict) -> Option<Refusal> {
     match verdict.fate {
-        Fate::Inbox | Fate::Junk => None,
-        Fate::Deferred => Some(Refusal::Unscreened),
-        Fate::Refused(ground) => Some(Refusal::Screened(ground)),
+        Disposition::Inbox | Disposition::Junk => None,
+        Disposition::Deferred => Some(Refusal::Unscreened),
+        Disposition::Refused(ground) => Some(Refusal::Screened(ground)),
     }
 }
 

@@ -8,29 +8,29 @@
 //!
 //! Invariant: the DSN is stored before the `250`. A resent message produces the same DSN, which is stored once.
 
-use mail_message::{Notice, NoticeAction, Reported};
+use mail_message::{Notice, NoticeAction, ReportedRecipient};
 use mail_model::{MessageDsn, Notify, RecipientDsn, StatusCode, typed_address};
 use mailstore::front::{Accepted, OwnMessage};
-use mailstore::record::AskedNotices;
+use mailstore::record::RequestedDsn;
 use mailstore::{DeliveryId, DeliveryKey};
 use tokio::time::{Instant, timeout_at};
 
 use super::limits::ORCPT_BYTES_MAX;
-use super::outcome::{Kept, Outcome};
+use super::outcome::{Outcome, StoredIn};
 use super::record::text_of;
-use super::resolve::{Destination, Way};
-use super::transaction::Taken;
-use super::{Answer, Notifier, Transaction, Untold};
+use super::resolve::{Destination, RemoteReason};
+use super::transaction::AcceptedRecipient;
+use super::{Answer, Notifier, NotifyError, Transaction};
 
 /// The status of every success.
 pub(super) const SUCCESS: StatusCode = StatusCode(2, 0, 0);
 
-impl Taken {
+impl AcceptedRecipient {
     /// Whether it expands to anything other than itself or one account.
     fn is_expanded(&self) -> bool {
         !matches!(
             self.destinations[..],
-            [Destination::Account(_) | Destination::Elsewhere(_, Way::Named)]
+            [Destination::Account(_) | Destination::Elsewhere(_, RemoteReason::Named)]
         )
     }
 
@@ -62,9 +62,9 @@ impl Taken {
 impl Transaction {
     /// Returns the DSN parameters that a queued delivery to an account of `taken` must store, if any. The queue trusts the sender
     /// of a delivery that has them.
-    pub(super) fn asked(&self, taken: &Taken) -> Option<AskedNotices> {
+    pub(super) fn asked(&self, taken: &AcceptedRecipient) -> Option<RequestedDsn> {
         let has_any = self.dsn != MessageDsn::default() || taken.dsn != RecipientDsn::default();
-        (has_any || self.is_sender_confirmed).then(|| AskedNotices {
+        (has_any || self.is_sender_confirmed).then(|| RequestedDsn {
             message: self.dsn.clone(),
             recipient: taken.passed_on(),
         })
@@ -87,7 +87,7 @@ impl Transaction {
             match own {
                 _ if !taken.dsn.wanted().success => {}
                 _ if taken.is_expanded() => expanded.push(taken),
-                [Ok(Kept::Here(Accepted::Placed(_)))] => delivered.push(taken),
+                [Ok(StoredIn::Here(Accepted::Placed(_)))] => delivered.push(taken),
                 _ => {}
             }
         }
@@ -96,36 +96,41 @@ impl Transaction {
             if recipients.is_empty() {
                 continue;
             }
-            match timeout_at(deadline, self.tell(id, action, &recipients, beginning)).await {
+            match timeout_at(deadline, self.send_success_notice(id, action, &recipients, beginning)).await {
                 Ok(Ok(())) => {}
-                Ok(Err(error)) => tracing::warn!(id = self.id_text, %error, "failed to send the success DSN, it is dropped"),
+                Ok(Err(error)) => {
+                    tracing::warn!(id = self.id_text, %error, "failed to send the success DSN, it is dropped")
+                }
                 Err(_) => tracing::warn!(id = self.id_text, "timed out sending the success DSN"),
             }
         }
     }
 
-    async fn tell(
+    async fn send_success_notice(
         &self,
         id: DeliveryId,
         action: NoticeAction,
-        recipients: &[&Taken],
+        recipients: &[&AcceptedRecipient],
         beginning: &[u8],
-    ) -> Result<(), Untold> {
+    ) -> Result<(), NotifyError> {
         let notifier = Notifier::new(&self.context);
         let here = self.accounts().map(|(_, account)| account.group).next();
         let (Some(readers), Some(group)) = (notifier.sender(&self.notices_to()).await?, self.queueing.or(here)) else {
             return Ok(());
         };
         let addresses: Vec<_> = recipients.iter().map(|taken| taken.given.to_string()).collect();
-        let reported = recipients.iter().zip(&addresses).map(|(taken, address)| Reported {
-            address,
-            original: taken.dsn.original.as_deref(),
-            has_copy: false,
-            status: SUCCESS,
-            words: "",
-            is_reply: false,
-            remote: None,
-        });
+        let reported = recipients
+            .iter()
+            .zip(&addresses)
+            .map(|(taken, address)| ReportedRecipient {
+                address,
+                original: taken.dsn.original.as_deref(),
+                has_copy: false,
+                status: SUCCESS,
+                words: "",
+                is_reply: false,
+                remote: None,
+            });
         let mark = if action == NoticeAction::Delivered {
             "delivered"
         } else {

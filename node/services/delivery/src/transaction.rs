@@ -10,14 +10,14 @@ use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
 use mailstore::limits::OUTBOUND_RECIPIENTS_MAX;
 use net::connection::Peer;
 use node_base::clock::now_ms;
-use screening::{Fate, Pending, Verdict};
+use screening::{Disposition, Pending, Verdict};
 use tokio::time::{Instant, timeout_at};
 
-use super::check::{Room, rooms};
+use super::check::{QuotaCheck, rooms};
 use super::limits::{ACCOUNTS_MAX, STORED_WITHIN};
 use super::outcome::{Failure, Outcome};
 use super::place::place;
-use super::record::{Facts, text_of};
+use super::record::{MessageInfo, text_of};
 use super::resolve::{Destination, has_members_elsewhere};
 use super::screen::with_refusals;
 use super::sender::check_authors;
@@ -67,7 +67,7 @@ pub struct Transaction {
     pub(super) sender: ReversePath,
     pub(super) dsn: MessageDsn,
     pub(super) declared_bytes: Option<u64>,
-    pub(super) recipients: Vec<Taken>,
+    pub(super) recipients: Vec<AcceptedRecipient>,
     /// The group that queues the message for other sites, once that has begun.
     pub(super) queueing: Option<GroupId>,
     /// The checks of an unauthenticated client, which run while the message arrives.
@@ -88,7 +88,7 @@ pub struct Transaction {
 }
 
 /// A recipient that was accepted.
-pub(super) struct Taken {
+pub(super) struct AcceptedRecipient {
     /// As the client gave it.
     pub(super) given: ForwardPath,
     /// The notices that the client asks for.
@@ -160,14 +160,14 @@ impl Transaction {
             Err(refusal) => (Err(refusal), Vec::new()),
         };
         match admitted {
-            Ok(()) => self.recipients.push(Taken {
+            Ok(()) => self.recipients.push(AcceptedRecipient {
                 given,
                 dsn,
                 destinations,
                 verdicts: Vec::new(),
             }),
             Err(refusal) => self.record(
-                &Facts::default(),
+                &MessageInfo::default(),
                 &given,
                 &destinations,
                 (self.origin.words)(refusal),
@@ -196,11 +196,11 @@ impl Transaction {
         }
         // Remote members of an alias and those under quota get the mail at once. For the others it is queued until they have
         // space.
-        if rooms.is_empty() || rooms.contains(&Room::Left) || has_others && self.knows_forwarders {
-            self.has_full_members |= rooms.iter().any(|room| *room != Room::Left);
+        if rooms.is_empty() || rooms.contains(&QuotaCheck::Left) || has_others && self.knows_forwarders {
+            self.has_full_members |= rooms.iter().any(|room| *room != QuotaCheck::Left);
             return Ok(());
         }
-        Err(match rooms.contains(&Room::Full) {
+        Err(match rooms.contains(&QuotaCheck::Full) {
             true => Refusal::Full,
             false => Refusal::TooLarge,
         })
@@ -216,13 +216,13 @@ impl Transaction {
     }
 
     /// Everybody who gets the message, once for each recipient that leads there.
-    pub(super) fn addressees(&self) -> impl Iterator<Item = (&Taken, &Destination)> {
+    pub(super) fn addressees(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination)> {
         let taken = self.recipients.iter();
         taken.flat_map(|taken| taken.destinations.iter().map(move |destination| (taken, destination)))
     }
 
     /// The same, each with the verdict of screening if there is one.
-    pub(super) fn screened(&self) -> impl Iterator<Item = (&Taken, &Destination, Option<&Verdict>)> {
+    pub(super) fn screened(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination, Option<&Verdict>)> {
         self.recipients.iter().flat_map(|taken| {
             let destinations = taken.destinations.iter().enumerate();
             destinations.map(move |(at, destination)| (taken, destination, taken.verdicts.get(at)))
@@ -230,7 +230,7 @@ impl Transaction {
     }
 
     /// Those of them who are here.
-    pub(super) fn accounts(&self) -> impl Iterator<Item = (&Taken, &directory::Recipient)> {
+    pub(super) fn accounts(&self) -> impl Iterator<Item = (&AcceptedRecipient, &directory::Recipient)> {
         self.addressees()
             .filter_map(|(taken, destination)| Some((taken, destination.account()?)))
     }
@@ -256,7 +256,7 @@ impl Transaction {
     /// Logs that the message was refused for its format with the reply `words`, and aborts it.
     pub fn refuse(self, mut message: Option<Message>, words: &delivery_log::LoggedOutcome) {
         let message_id = message.as_mut().and_then(Message::message_id);
-        let facts = Facts { message_id, bytes: 0 };
+        let facts = MessageInfo { message_id, bytes: 0 };
         for taken in &self.recipients {
             self.record(&facts, &taken.given, &taken.destinations, words.clone(), None);
         }
@@ -275,7 +275,7 @@ impl Transaction {
             return self.accept(message, bytes).await;
         };
         let message_id = message.message_id();
-        let refusals = Box::pin(self.screen(*content, &Facts { message_id, bytes })).await;
+        let refusals = Box::pin(self.screen(*content, &MessageInfo { message_id, bytes })).await;
         let mut delivered = if self.recipients.is_empty() {
             message.abort();
             Delivered::refused(Vec::new())
@@ -308,7 +308,7 @@ impl Transaction {
         // Completing changes the size.
         let bytes = message.body.as_ref().map_or(bytes, BodyWriter::size);
         let message_id = message.message_id();
-        let facts = Facts { message_id, bytes };
+        let facts = MessageInfo { message_id, bytes };
         let (outcomes, open) = match message.body {
             Ok(body) => self.settle(body, &facts, &signatures, deadline).await,
             Err(error) => (self.outcomes([], &Err(Failure::Store(error))), None),
@@ -356,7 +356,7 @@ impl Transaction {
     async fn settle(
         &mut self,
         body: BodyWriter,
-        facts: &Facts,
+        facts: &MessageInfo,
         signatures: &str,
         deadline: Instant,
     ) -> (Vec<Outcome>, Option<OpenDeliveries>) {
@@ -364,11 +364,11 @@ impl Transaction {
         // With one answer for all, nothing leaves unless those here have the message, or it can wait for them.
         let may_leave =
             self.queueing.is_some() && (rooms.is_empty() || self.origin.answers_each || self.has_alias_members());
-        if !rooms.contains(&Room::Left) && !may_leave {
+        if !rooms.contains(&QuotaCheck::Left) && !may_leave {
             tokio::spawn(body.abort());
             let failure = |room| match room {
-                Room::TooSmall => Failure::TooSmall,
-                Room::Left | Room::Full => Failure::Full,
+                QuotaCheck::TooSmall => Failure::TooSmall,
+                QuotaCheck::Left | QuotaCheck::Full => Failure::Full,
             };
             let first = rooms.first().copied().map_or(Failure::Late, failure);
             let here = rooms.into_iter().map(|room| Err(failure(room)));
@@ -393,11 +393,11 @@ impl Transaction {
     }
 
     /// Checks each account's quota against the real size. The earlier check is reused if the client declared at least that size.
-    async fn rooms_for(&mut self, bytes: u64) -> Vec<Room> {
+    async fn rooms_for(&mut self, bytes: u64) -> Vec<QuotaCheck> {
         let accounts: Vec<_> = self.accounts().map(|(_, account)| account.clone()).collect();
         let was_asked = self.declared_bytes.is_some_and(|declared| declared >= bytes);
         if was_asked && !self.has_full_members {
-            return vec![Room::Left; accounts.len()];
+            return vec![QuotaCheck::Left; accounts.len()];
         }
         rooms(&self.context.store, &accounts, bytes, &mut self.mute).await
     }
@@ -405,8 +405,8 @@ impl Transaction {
     /// Builds the delivery to all addressees, with each account's quota result.
     async fn delivery(
         &self,
-        rooms: &[Room],
-        facts: &Facts,
+        rooms: &[QuotaCheck],
+        facts: &MessageInfo,
         signatures: &str,
     ) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
         let date = self.context.zone.now();
@@ -429,9 +429,9 @@ impl Transaction {
                 group: account.group,
                 prefix: self.prefix(&received, account, verdict),
                 path: taken.given.to_string(),
-                has_room: *room == Room::Left,
+                has_room: *room == QuotaCheck::Left,
                 asked: self.asked(taken),
-                is_junk: verdict.is_some_and(|verdict| verdict.fate == Fate::Junk),
+                is_junk: verdict.is_some_and(|verdict| verdict.fate == Disposition::Junk),
             });
         Ok((delivery, recipients.collect()))
     }

@@ -31,7 +31,7 @@ pub enum Relayer {
 
 /// The rules and SRS keys for sending to other sites. Cheap to clone.
 #[derive(Clone, Default)]
-pub struct WayOut(Arc<Shared>);
+pub struct RelayPolicy(Arc<Shared>);
 
 #[derive(Default)]
 struct Shared {
@@ -45,7 +45,7 @@ struct Shared {
     srs: watch::Sender<Option<SrsKeys>>,
 }
 
-impl WayOut {
+impl RelayPolicy {
     pub fn new(config: Option<OutboundConfig>, proxy_from: Networks, node: NodeId, is_sender: bool) -> Self {
         Self(Arc::new(Shared {
             config,
@@ -135,7 +135,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn forwarded_mail_waits_for_the_first_srs_key() {
-        let way_out = WayOut::default();
+        let way_out = RelayPolicy::default();
         assert!(way_out.srs_keys().await.is_none());
         let (keys, ()) = tokio::join!(way_out.srs_keys(), async {
             tokio::time::sleep(SRS_KEY_TIMEOUT / 2).await;

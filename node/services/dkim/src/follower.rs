@@ -14,7 +14,7 @@ use tokio::time::timeout;
 
 use super::key::Signer;
 use super::limits::DKIM_EVERY;
-use super::{Dkim, Known};
+use super::{Dkim, KeyState};
 
 /// Reloads the DKIM keys when the directory changes.
 pub struct DkimFollower(pub Arc<NodeContext>, pub Directory, pub Dkim);
@@ -44,19 +44,19 @@ impl DkimFollower {
         let keyring = directory.keyring(SecretName::CertificateKeys, Read::Local).await?;
         let open = |secret| Wrappers::open(&secret, local.plan.cluster, &local.key);
         let wrappers = keyring.secret.and_then(open);
-        let is_known = |old: &Known| old.keys == keys && old.wrappers == wrappers;
+        let is_known = |old: &KeyState| old.keys == keys && old.wrappers == wrappers;
         // A node that has just joined holds mail until it has the secret, instead of sending it unsigned.
         if (wrappers.is_none() && !keys.pairs.is_empty()) || dkim.0.borrow().as_deref().is_some_and(is_known) {
             return Ok(());
         }
         let domains = directory.dkim_domains(Read::Local).await?;
-        let known = spawn_blocking(move || Known::open(keys, domains, wrappers)).await?;
+        let known = spawn_blocking(move || KeyState::open(keys, domains, wrappers)).await?;
         dkim.0.send_replace(Some(Arc::new(known)));
         Ok(())
     }
 }
 
-impl Known {
+impl KeyState {
     /// Blocks while it checks the RSA keys.
     pub(super) fn open(keys: DkimKeys, domains: BTreeMap<Domain, DkimDomain>, wrappers: Option<Wrappers>) -> Self {
         let signers = keys.pairs.iter().flat_map(|pair| {

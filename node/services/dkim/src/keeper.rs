@@ -25,7 +25,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 use super::limits::{DKIM_DOMAINS_AT_ONCE, DKIM_EVERY, DKIM_LACKING_EVERY, DKIM_SIGNING_EVERY};
 use super::plan::{self, Next, Presence};
 use super::report::selectors;
-use super::{Dkim, Known, key, published};
+use super::{Dkim, KeyState, key, published};
 
 /// Rotates the DKIM keys and checks their DNS records.
 pub struct DkimKeeper {
@@ -65,7 +65,7 @@ impl Worker for DkimKeeper {
 
 impl DkimKeeper {
     /// Takes at most one step.
-    async fn round(&self, known: &Known, schedule: &mut Schedule) -> anyhow::Result<()> {
+    async fn round(&self, known: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
         let wrappers = known.wrappers.clone().context("the secret is not there yet")?;
         let has_zone = self.local.config.service.zone.is_some();
         let text = match plan::next(&known.keys, |pair| known.is_secret(pair), has_zone, now_ms()) {
@@ -88,7 +88,7 @@ impl DkimKeeper {
     }
 
     /// Asks the name servers of the domains that are due, and forgets those that the cluster no longer has.
-    async fn look(&self, known: &Known, schedule: &mut Schedule) -> anyhow::Result<()> {
+    async fn look(&self, known: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
         let domains = BTreeSet::from_iter(self.directory.domain_names(Read::Local).await?);
         let (read_at, none) = (Instant::now(), DkimDomain::default());
         let old = |domain: &Domain| known.domains.get(domain).unwrap_or(&none);
@@ -145,7 +145,7 @@ impl DkimKeeper {
         plan::signing(wanted, pairs, old, &presence)
     }
 
-    async fn step(&self, known: &Known, step: DkimStep) -> anyhow::Result<()> {
+    async fn step(&self, known: &KeyState, step: DkimStep) -> anyhow::Result<()> {
         let after = known.keys.steps;
         self.directory.change(AdvanceDkim { after, step }).await?;
         Ok(())

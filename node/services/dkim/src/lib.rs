@@ -49,11 +49,11 @@ pub use self::signing::Signing;
 
 /// What this node signs with. Cheap to clone. The default signs nothing, and waits for nothing.
 #[derive(Clone)]
-pub struct Dkim(watch::Sender<Option<Arc<Known>>>);
+pub struct Dkim(watch::Sender<Option<Arc<KeyState>>>);
 
 /// The DKIM state that this node last read from the directory.
 #[derive(Default)]
-struct Known {
+struct KeyState {
     keys: DkimKeys,
     domains: BTreeMap<Domain, DkimDomain>,
     /// `None` until the secret is sealed to this node.
@@ -81,7 +81,7 @@ impl Dkim {
 
     /// Begins to digest a message. `None` if no domain signs.
     pub fn begin(&self) -> Option<Signing> {
-        let is_in_use = |known: &Known| known.keys.pairs.iter().any(|pair| pair.domains != [0; 2]);
+        let is_in_use = |known: &KeyState| known.keys.pairs.iter().any(|pair| pair.domains != [0; 2]);
         self.0.borrow().as_deref().is_none_or(is_in_use).then(Signing::new)
     }
 
@@ -106,7 +106,7 @@ impl Dkim {
         self.sign(signing).await
     }
 
-    async fn known(&self) -> Arc<Known> {
+    async fn known(&self) -> Arc<KeyState> {
         let mut news = self.0.subscribe();
         // This value holds the sender.
         let known = news.wait_for(Option::is_some).await;
@@ -114,7 +114,7 @@ impl Dkim {
     }
 }
 
-impl Known {
+impl KeyState {
     /// Mail from a subdomain, such as a DSN or mail from a server, is signed by the nearest parent domain.
     fn sign(&self, signing: Signing, now_s: u64) -> String {
         let Some(digest) = signing.finish() else {

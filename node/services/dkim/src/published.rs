@@ -19,7 +19,7 @@ use super::plan::Presence;
 
 /// The records that a server has for a name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Held {
+pub(super) enum NameRecords {
     /// Maybe none.
     Texts(Vec<String>),
     Alias(String),
@@ -30,7 +30,7 @@ pub(super) trait Servers: Sync {
     /// The names of the authoritative servers for `name`.
     fn of(&self, name: &str) -> impl Future<Output = Result<BTreeSet<String>, String>> + Send;
     /// What one of them has there.
-    fn ask(&self, server: &str, name: &str) -> impl Future<Output = Result<Held, String>> + Send;
+    fn ask(&self, server: &str, name: &str) -> impl Future<Output = Result<NameRecords, String>> + Send;
 }
 
 /// Where the record of `selector` is for `domain`. The cluster's own `zone` is not asked: it serves what the directory has. Nor
@@ -68,11 +68,13 @@ pub(super) async fn presence(
         let answers = join_all(of_name.iter().map(|server| servers.ask(server, &name))).await;
         for (server, answer) in of_name.iter().zip(answers) {
             match answer {
-                Ok(Held::Alias(target)) if left.contains(&target) => {}
-                Ok(Held::Alias(target)) => left.push(target),
-                Ok(Held::Texts(texts)) if has_key(&texts, record) => is_somewhere = true,
-                Ok(Held::Texts(texts)) if texts.is_empty() => lacks.push(format!("{server} has no record {name}")),
-                Ok(Held::Texts(_)) => lacks.push(format!("{server} has another text at {name}")),
+                Ok(NameRecords::Alias(target)) if left.contains(&target) => {}
+                Ok(NameRecords::Alias(target)) => left.push(target),
+                Ok(NameRecords::Texts(texts)) if has_key(&texts, record) => is_somewhere = true,
+                Ok(NameRecords::Texts(texts)) if texts.is_empty() => {
+                    lacks.push(format!("{server} has no record {name}"))
+                }
+                Ok(NameRecords::Texts(_)) => lacks.push(format!("{server} has another text at {name}")),
                 Err(why) => doubts.push(format!("{server} cannot be asked: {why}")),
             }
         }
@@ -102,7 +104,7 @@ impl Servers for Resolver {
     }
 
     /// One answering address is enough per server, because this machine may lack a route to the others.
-    async fn ask(&self, server: &str, name: &str) -> Result<Held, String> {
+    async fn ask(&self, server: &str, name: &str) -> Result<NameRecords, String> {
         let kinds = [RecordType::A, RecordType::AAAA].map(|kind| Self::ask(self, server, kind));
         let found = join_all(kinds).await.into_iter().flatten();
         let addresses = Vec::from_iter(found.flat_map(|answer| Vec::from_iter(answer.addresses())));
@@ -116,8 +118,8 @@ impl Servers for Resolver {
         let first = select_ok(addresses.into_iter().take(DKIM_SERVERS_MAX).map(at)).await;
         let (answer, _) = first.map_err(|why| why.to_string())?;
         Ok(match &answer.alias_of {
-            Some(target) => Held::Alias(target.clone()),
-            None => Held::Texts(answer.texts().collect()),
+            Some(target) => NameRecords::Alias(target.clone()),
+            None => NameRecords::Texts(answer.texts().collect()),
         })
     }
 }
@@ -140,12 +142,12 @@ mod tests {
             Ok(servers.chars().map(String::from).collect())
         }
 
-        async fn ask(&self, server: &str, _: &str) -> Result<Held, String> {
+        async fn ask(&self, server: &str, _: &str) -> Result<NameRecords, String> {
             match self.0["abc".find(server).unwrap()] {
                 "silent" => Err("no answer".to_owned()),
-                "" => Ok(Held::Texts(Vec::new())),
-                text if text.contains('=') => Ok(Held::Texts(vec![text.to_owned()])),
-                target => Ok(Held::Alias(target.to_owned())),
+                "" => Ok(NameRecords::Texts(Vec::new())),
+                text if text.contains('=') => Ok(NameRecords::Texts(vec![text.to_owned()])),
+                target => Ok(NameRecords::Alias(target.to_owned())),
             }
         }
     }

@@ -7,7 +7,7 @@ use cluster_config::sending::{Algorithm, Signatures};
 use directory::{DkimDomain, DkimKeys, DkimPair};
 use mail_model::Domain;
 
-use super::{Dkim, Known, key};
+use super::{Dkim, KeyState, key};
 
 /// Reports on all keys and on these domains. Only a `wanted` signature can be reported as missing.
 pub fn report(
@@ -71,7 +71,7 @@ impl Dkim {
     }
 }
 
-impl Known {
+impl KeyState {
     /// Whether the pair opens, and no removed node knows it.
     pub(super) fn is_secret(&self, pair: &DkimPair) -> bool {
         let wrappers = self.wrappers.as_ref();

@@ -7,7 +7,7 @@ use directory::{DkimDomain, DkimKeys, DkimPair};
 use membership::keys::Wrappers;
 use tokio::sync::watch;
 
-use crate::{Dkim, Known, key};
+use crate::{Dkim, KeyState, key};
 
 impl Dkim {
     /// With new keys that sign for these domains.
@@ -27,7 +27,7 @@ impl Dkim {
         let (pairs, lack) = ([Some(1); 2], None);
         let record = DkimDomain { pairs, lack };
         let domains = names.iter().map(|name| (domain(name), record.clone())).collect();
-        Self(watch::Sender::new(Some(Arc::new(Known::open(
+        Self(watch::Sender::new(Some(Arc::new(KeyState::open(
             keys,
             domains,
             Some(wrappers),

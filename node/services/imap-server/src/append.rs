@@ -22,7 +22,7 @@ use tokio::time::Instant;
 use super::error::{End, Failure};
 use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::session::{Doing, Session};
+use super::session::{InProgress, Session};
 
 /// Messages on their way into a mailbox.
 pub(super) struct Incoming {
@@ -39,13 +39,13 @@ pub(super) struct Incoming {
     in_mailbox: u32,
     /// Count and size of all announced messages.
     announced: Amount,
-    coming: Coming,
+    coming: CurrentMessage,
     /// The command's share of the budgets, and its deadline.
     upload: Upload,
 }
 
 /// The message that is being received.
-struct Coming {
+struct CurrentMessage {
     flags: FlagSet,
     date: InternalDate,
     /// The writer for its bytes, or the reason why they are discarded.
@@ -70,8 +70,8 @@ impl Session {
 
     /// Finishes the current message and starts the next announced one.
     pub(super) async fn append_next(&mut self, tag: &Tag, message: AppendMessage) -> Result<(), End> {
-        let outcome = match std::mem::replace(&mut self.doing, Doing::Nothing) {
-            Doing::Append(incoming) => incoming.next(message, |limit| self.refusal(limit, NO_BUDGET)).await,
+        let outcome = match std::mem::replace(&mut self.doing, InProgress::Nothing) {
+            InProgress::Append(incoming) => incoming.next(message, |limit| self.refusal(limit, NO_BUDGET)).await,
             other => {
                 self.doing = other;
                 Err(NOTHING_COMES)
@@ -84,7 +84,7 @@ impl Session {
     fn decide(&mut self, tag: &Tag, outcome: Result<Box<Incoming>, Failure>) -> Result<(), End> {
         match outcome {
             Ok(incoming) => {
-                self.doing = Doing::Append(incoming);
+                self.doing = InProgress::Append(incoming);
                 self.machine.accept_append();
                 Ok(())
             }
@@ -122,7 +122,7 @@ impl Session {
             quota,
             in_mailbox: info.messages,
             announced,
-            coming: Coming::new(&appending, message, &self.context.zone),
+            coming: CurrentMessage::new(&appending, message, &self.context.zone),
             appending,
             upload,
         }))
@@ -130,7 +130,7 @@ impl Session {
 
     /// Takes the next octets of the message. Waits while the mail store applies backpressure.
     pub(super) async fn append_octets(&mut self, octets: &[u8]) {
-        let Doing::Append(incoming) = &mut self.doing else {
+        let InProgress::Append(incoming) = &mut self.doing else {
             return;
         };
         incoming.coming.push(octets).await;
@@ -149,8 +149,8 @@ impl Session {
 
     /// Finishes the last message and completes the command.
     pub(super) async fn append_end(&mut self) -> CommandResult {
-        match std::mem::replace(&mut self.doing, Doing::Nothing) {
-            Doing::Append(mut incoming) => {
+        match std::mem::replace(&mut self.doing, InProgress::Nothing) {
+            InProgress::Append(mut incoming) => {
                 let (mailbox, spelling) = (incoming.mailbox, incoming.spelling.take());
                 let view = self.selected.as_mut().map(|selected| &mut selected.view);
                 let outcome = incoming.finish(view).await;
@@ -158,7 +158,7 @@ impl Session {
                     selected.changed(mailbox);
                 }
                 if let Some((name, spelling)) = spelling.filter(|_| outcome.is_ok()) {
-                    self.tell_normal_name(&name, Some(&spelling)).await;
+                    self.report_normal_name(&name, Some(&spelling)).await;
                 }
                 outcome
             }
@@ -202,7 +202,7 @@ impl Incoming {
         self.appending
             .check_room(self.quota, self.in_mailbox, self.announced)
             .await?;
-        let next = Coming::new(&self.appending, message, &self.zone);
+        let next = CurrentMessage::new(&self.appending, message, &self.zone);
         let whole = std::mem::replace(&mut self.coming, next).finish().await?;
         let kept = Footprint {
             memory_bytes: whole.body.structure().bytes.len() as u64,
@@ -240,7 +240,7 @@ impl Incoming {
     }
 }
 
-impl Coming {
+impl CurrentMessage {
     fn new(appending: &Appending, message: AppendMessage, zone: &ClusterZone) -> Self {
         Self {
             flags: message.flags.unwrap_or_default(),

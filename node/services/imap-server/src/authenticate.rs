@@ -8,7 +8,7 @@ use mail_session::sasl::{Exchange, Outcome};
 
 use super::error::{End, Failure};
 use super::outcome::Done;
-use super::session::{Doing, Session};
+use super::session::{InProgress, Session};
 
 impl Session {
     /// `None` when the exchange goes on.
@@ -23,8 +23,8 @@ impl Session {
 
     /// The client's answer to a challenge.
     pub(super) async fn auth_line(&mut self, line: AuthResponse) -> Result<(), End> {
-        match std::mem::replace(&mut self.doing, Doing::Nothing) {
-            Doing::Exchange(tag, exchange) => {
+        match std::mem::replace(&mut self.doing, InProgress::Nothing) {
+            InProgress::Exchange(tag, exchange) => {
                 let step = SaslStep::Response(Response(line.expose().to_vec()));
                 match self.sasl_step(&tag, Some(exchange), step).await.transpose() {
                     Some(outcome) => self.complete(&tag, outcome),
@@ -48,7 +48,7 @@ impl Session {
             Outcome::Challenge(challenge, exchange) => {
                 write_challenge(&mut self.channel.out, &challenge);
                 self.machine.expect_auth_line(tag.clone());
-                self.doing = Doing::Exchange(tag.clone(), exchange);
+                self.doing = InProgress::Exchange(tag.clone(), exchange);
                 Ok(None)
             }
             Outcome::Ended(checked) => self.end_log_in(checked).map(Some),

@@ -5,7 +5,7 @@ use mailstore::front::{Expunges, Freshness};
 use super::error::Failure;
 use super::expunge::deleted;
 use super::outcome::{CommandResult, Done};
-use super::selected::Telling;
+use super::selected::UpdateMode;
 use super::session::Session;
 
 impl Session {
@@ -16,7 +16,9 @@ impl Session {
             let view = &selected.view;
             let uids = deleted(selected, None);
             if let Err(error) = view.account().expunge(view.mailbox(), &uids).await {
-                selected.send(&mut self.channel, &updates, Telling::NO_EXPUNGES).await?;
+                selected
+                    .send(&mut self.channel, &updates, UpdateMode::NO_EXPUNGES)
+                    .await?;
                 return Err(Failure::of_selected(error));
             }
         }

@@ -10,7 +10,7 @@ use mailstore::{Account, Rejection};
 
 use super::error::Failure;
 use super::outcome::{CommandResult, CopyUid, Done, DoneCode};
-use super::selected::{Selected, Telling};
+use super::selected::{Selected, UpdateMode};
 use super::selection::{positions, uids};
 use super::session::Session;
 
@@ -19,7 +19,7 @@ impl Session {
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
         let channel = &mut self.channel;
-        let telling = Telling::during(command.numbering);
+        let telling = UpdateMode::during(command.numbering);
         let (uids, target) = named(selected, channel, command).await?;
         match account.copy(selected.view.mailbox(), &uids, target).await {
             Ok(copied) => {
@@ -32,7 +32,7 @@ impl Session {
             }
             Err(error) => {
                 // The mailbox that is missing may be the selected one.
-                selected.tell_soon(channel, telling).await?;
+                selected.try_report_updates(channel, telling).await?;
                 Err(Failure::of_target(error))
             }
         }
@@ -49,7 +49,7 @@ pub(super) async fn named(
     let target = target(selected.view.account(), command.mailbox).await?;
     if command.numbering == Numbering::Sequence {
         // Looking up the target fetched the group's latest position. The feed may lag behind it.
-        selected.tell(channel, Freshness::Seen, Telling::NO_EXPUNGES).await?;
+        selected.tell(channel, Freshness::Seen, UpdateMode::NO_EXPUNGES).await?;
     }
     let view = &selected.view;
     let uids = uids(view, &positions(selected, command.numbering, &command.set)?);

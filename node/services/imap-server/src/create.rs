@@ -25,7 +25,7 @@ impl Session {
             return Err(Failure::no(Code::UseAttr, "this needs an upgrade of the server"));
         };
         let id = MailboxObjectId(account.id(), id);
-        self.tell_normal_name(&name, spelling.as_deref()).await;
+        self.report_normal_name(&name, spelling.as_deref()).await;
         Ok(Done::with(DoneCode::MailboxId(id), "created"))
     }
 }

@@ -21,7 +21,7 @@ impl Session {
         if is_selected {
             self.leave();
         }
-        self.tell_normal_name(&name, spelling.as_deref()).await;
+        self.report_normal_name(&name, spelling.as_deref()).await;
         Ok(Done::new("deleted"))
     }
 }

@@ -80,7 +80,7 @@ impl Failure {
     }
 
     /// Handles a failure to fetch updates after the command itself succeeded. Only an error that ends the session is returned.
-    pub(super) fn put_off(self) -> Result<(), End> {
+    pub(super) fn ignore_unless_fatal(self) -> Result<(), End> {
         if let Self::End(end) = self {
             return Err(end);
         }

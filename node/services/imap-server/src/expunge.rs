@@ -6,7 +6,7 @@ use mailstore::front::Freshness;
 
 use super::error::Failure;
 use super::outcome::CommandResult;
-use super::selected::{Selected, Telling};
+use super::selected::{Selected, UpdateMode};
 use super::selection::ranges;
 use super::session::Session;
 
@@ -18,8 +18,8 @@ impl Session {
             return Err(Failure::read_only());
         }
         let telling = match set {
-            Some(_) => Telling::ALL_BY_UID,
-            None => Telling::ALL,
+            Some(_) => UpdateMode::ALL_BY_UID,
+            None => UpdateMode::ALL,
         };
         let channel = &mut self.channel;
         selected.tell(channel, Freshness::Latest, telling).await?;
@@ -27,7 +27,7 @@ impl Session {
         let uids = deleted(selected, set);
         let expunged = view.account().expunge(view.mailbox(), &uids).await;
         expunged.map_err(Failure::of_selected)?;
-        selected.tell_soon(channel, telling).await?;
+        selected.try_report_updates(channel, telling).await?;
         Ok(selected.expunged("expunged"))
     }
 }

@@ -24,7 +24,7 @@ impl Session {
     }
 
     /// Waits for a permit if the command is heavy. Sends periodic progress lines, so that the client does not time out.
-    pub(super) async fn turn_if(&mut self, is_heavy: bool) -> Result<Option<Turn>, Failure> {
+    pub(super) async fn permit_if(&mut self, is_heavy: bool) -> Result<Option<Turn>, Failure> {
         if !is_heavy {
             return Ok(None);
         }

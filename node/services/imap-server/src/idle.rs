@@ -7,7 +7,7 @@ use mailstore::front::Freshness;
 use tokio::time::Instant;
 
 use super::error::Failure;
-use super::session::{Doing, Session};
+use super::session::{InProgress, Session};
 
 impl Session {
     /// Starts by reporting every change that any node has acknowledged (DESIGN D6).
@@ -15,19 +15,19 @@ impl Session {
         write_continuation(&mut self.channel.out, "idling");
         self.machine.begin_idle(tag.clone());
         let keep_alive = Instant::now() + IDLE_KEEPALIVE;
-        self.doing = Doing::Idle { keep_alive };
-        Ok(self.tell_listener(Freshness::Latest).await?)
+        self.doing = InProgress::Idle { keep_alive };
+        Ok(self.push_updates(Freshness::Latest).await?)
     }
 
     /// Sends a keep-alive line after a period without output.
     pub(super) fn keep_alive(&mut self) {
         write_untagged(&mut self.channel.out, Status::Ok, None, "still here");
-        self.put_off_keep_alive();
+        self.reset_keep_alive();
     }
 
     /// Restarts the keep-alive timer after output.
-    pub(super) fn put_off_keep_alive(&mut self) {
-        if let Doing::Idle { keep_alive } = &mut self.doing {
+    pub(super) fn reset_keep_alive(&mut self) {
+        if let InProgress::Idle { keep_alive } = &mut self.doing {
             *keep_alive = Instant::now() + IDLE_KEEPALIVE;
         }
     }

@@ -52,7 +52,7 @@ impl Session {
         } else {
             mailboxes(&all, &patterns, &options).await
         };
-        let subscriptions = all.subscriptions.iter().filter(|_| options.tells_subscribed);
+        let subscriptions = all.subscriptions.iter().filter(|_| options.marks_subscribed);
         let subscribed: HashSet<&str> = subscriptions.map(String::as_str).collect();
         for (name, listed) in listed {
             let mut attributes = listed
@@ -68,7 +68,7 @@ impl Session {
             let has_status = |info: &&MailboxInfo| !options.status.is_empty() && listed.is_chosen && !info.no_select;
             if let Some(info) = listed.info.filter(has_status) {
                 self.channel.check()?;
-                match self.tell_status(&name, info, &options.status).await {
+                match self.report_status(&name, info, &options.status).await {
                     // It was deleted meanwhile (RFC 5819, section 2).
                     Err(Failure::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
                     told => told?,
@@ -76,9 +76,9 @@ impl Session {
             }
             if let Some(info) = listed.info.filter(|_| listed.is_chosen && !entries.names.is_empty()) {
                 self.channel.check()?;
-                self.tell_entries(Some((&name, info.id)), &entries, &[]).await?;
+                self.report_entries(Some((&name, info.id)), &entries, &[]).await?;
             }
-            self.channel.relieve().await?;
+            self.channel.flush_if_full().await?;
         }
         Ok(Done::new("that is all"))
     }

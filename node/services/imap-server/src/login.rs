@@ -5,7 +5,7 @@ use imap_wire::SessionState;
 use imap_wire::command::Login;
 use imap_wire::response::Code;
 use mail_model::PlainCredentials;
-use mail_session::login::{Admitted, Applicant, IMAP};
+use mail_session::login::{Admitted, IMAP, LoginClient};
 
 use super::error::{End, Failure};
 use super::limits::LOGIN_FAILURES_MAX;
@@ -24,8 +24,8 @@ impl Session {
         self.end_log_in(checked)
     }
 
-    pub(super) fn applicant(&self) -> Applicant<'_> {
-        Applicant {
+    pub(super) fn applicant(&self) -> LoginClient<'_> {
+        LoginClient {
             context: &self.context.session,
             protocol: IMAP,
             connection: &self.channel.connection,

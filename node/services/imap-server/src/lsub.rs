@@ -24,7 +24,7 @@ impl Session {
         let all = self.account()?.list(Freshness::Latest).await?;
         for (name, attributes) in matching(&all, &patterns[0]).await {
             write_lsub(&mut self.channel.out, &attributes, &name, self.machine.encoding());
-            self.channel.relieve().await?;
+            self.channel.flush_if_full().await?;
         }
         Ok(Done::new("that is all"))
     }

@@ -62,7 +62,7 @@ impl Session {
             0 => Vec::new(),
             _ => account.entry_names(owner.map(|(_, id)| id), Freshness::Seen).await?,
         };
-        Ok(match self.tell_entries(owner, &request, &stored).await? {
+        Ok(match self.report_entries(owner, &request, &stored).await? {
             Some(octets) => Done::with(DoneCode::LongEntries(octets), "that is all"),
             None => Done::new("that is all"),
         })
@@ -70,7 +70,7 @@ impl Session {
 
     /// Sends the entries of a mailbox, or of the server. DEPTH looks among `stored`. Returns the size of the largest value that was
     /// left out.
-    pub(super) async fn tell_entries(
+    pub(super) async fn report_entries(
         &mut self,
         owner: Option<(&MailboxName, MailboxId)>,
         request: &EntryRequest,
@@ -98,7 +98,7 @@ impl Session {
                 }
             }
             write_metadata(&mut self.channel.out, mailbox, &entries, self.machine.encoding());
-            self.channel.relieve().await?;
+            self.channel.flush_if_full().await?;
         }
         Ok(longest)
     }

@@ -8,7 +8,7 @@ use imap_wire::response::{Status, write_untagged};
 use super::copy::named;
 use super::error::Failure;
 use super::outcome::{CommandResult, CopyUid};
-use super::selected::Telling;
+use super::selected::UpdateMode;
 use super::session::Session;
 
 impl Session {
@@ -19,8 +19,8 @@ impl Session {
             return Err(Failure::read_only());
         }
         let telling = match command.numbering {
-            Numbering::Sequence => Telling::ALL,
-            Numbering::Uid => Telling::ALL_BY_UID,
+            Numbering::Sequence => UpdateMode::ALL,
+            Numbering::Uid => UpdateMode::ALL_BY_UID,
         };
         let channel = &mut self.channel;
         let (uids, target) = named(selected, channel, command).await?;
@@ -37,7 +37,7 @@ impl Session {
             write_untagged(&mut channel.out, Status::Ok, Some(&copy.code()), text);
         }
         // The mailbox that is missing may be the selected one: then this ends the session.
-        selected.tell_soon(channel, telling).await?;
+        selected.try_report_updates(channel, telling).await?;
         if let Some(error) = error {
             return Err(Failure::of_target(error));
         }

@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep_until};
 use super::condstore::Tracking;
 use super::error::{End, Failure};
 use super::limits::IDLE_RETRY;
-use super::selected::{Selected, Telling};
-use super::session::{Doing, Session};
+use super::selected::{Selected, UpdateMode};
+use super::session::{InProgress, Session};
 
 /// The wake-up condition of a session that waits for updates.
 pub(super) enum Wake {
@@ -21,7 +21,7 @@ pub(super) enum Wake {
     Now,
     At(Instant),
     /// An update of the account, or of the selected mailbox if that may be reported.
-    ByFeeds(Option<Telling>),
+    ByFeeds(Option<UpdateMode>),
 }
 
 impl Wake {
@@ -50,16 +50,16 @@ impl Wake {
 
 impl Session {
     /// The updates that may be sent while the session waits. `None` if the client expects none now.
-    fn listening(&self) -> Option<Telling> {
+    fn listening(&self) -> Option<UpdateMode> {
         match self.doing {
-            Doing::Idle { .. } => Some(Telling::ALL),
-            Doing::Nothing => self.notifying.as_ref().map(|notifying| notifying.between_commands()),
+            InProgress::Idle { .. } => Some(UpdateMode::ALL),
+            InProgress::Nothing => self.notifying.as_ref().map(|notifying| notifying.between_commands()),
             _ => None,
         }
     }
 
     /// Narrows `telling` to the updates of the selected mailbox that the client has asked for.
-    fn wanted(&self, telling: Telling) -> Option<Telling> {
+    fn wanted(&self, telling: UpdateMode) -> Option<UpdateMode> {
         match &self.notifying {
             Some(notifying) => notifying.narrow(telling),
             None => Some(telling),
@@ -76,23 +76,25 @@ impl Session {
     }
 
     /// Handles an update from another session, or retries a failed read of updates.
-    pub(super) async fn on_news(&mut self) -> Result<(), End> {
+    pub(super) async fn on_update(&mut self) -> Result<(), End> {
         let freshness = self.retry.map_or(Freshness::Seen, |_| Freshness::Latest);
-        self.tell_listener(freshness).await
+        self.push_updates(freshness).await
     }
 
-    pub(super) async fn tell_listener(&mut self, freshness: Freshness) -> Result<(), End> {
+    pub(super) async fn push_updates(&mut self, freshness: Freshness) -> Result<(), End> {
         let Some(telling) = self.listening() else {
             return Ok(());
         };
         let written = |session: &Self| session.channel.sent() + session.channel.out.len() as u64;
         let before = written(self);
-        self.retry = match self.tell_all(freshness, telling).await {
+        self.retry = match self.report_all(freshness, telling).await {
             Ok(()) => None,
-            Err(failure) => failure.put_off().map(|()| Some(Instant::now() + IDLE_RETRY))?,
+            Err(failure) => failure
+                .ignore_unless_fatal()
+                .map(|()| Some(Instant::now() + IDLE_RETRY))?,
         };
         if written(self) > before {
-            self.put_off_keep_alive();
+            self.reset_keep_alive();
             let tracked = self.selected.as_ref().filter(|it| it.tracking != Tracking::Off);
             if tracked.is_some_and(|it| it.view.highest_modseq() < it.view.known()) {
                 // An expunge is held back, and a MODSEQ above it may have gone out.
@@ -103,22 +105,22 @@ impl Session {
     }
 
     /// Reports changes in the selected mailbox, and in those that NOTIFY names.
-    pub(super) async fn tell_all(&mut self, freshness: Freshness, telling: Telling) -> Result<(), Failure> {
-        self.tell_selected(freshness, telling, &[]).await?;
-        self.tell_watched(freshness).await
+    pub(super) async fn report_all(&mut self, freshness: Freshness, telling: UpdateMode) -> Result<(), Failure> {
+        self.report_selected(freshness, telling, &[]).await?;
+        self.report_watched(freshness).await
     }
 
     /// Reports changes in the selected mailbox. `own` has the messages that the client has just added there, ascending.
-    pub(super) async fn tell_selected(
+    pub(super) async fn report_selected(
         &mut self,
         freshness: Freshness,
-        telling: Telling,
+        telling: UpdateMode,
         own: &[Uid],
     ) -> Result<(), Failure> {
         let (Some(telling), Some(selected)) = (self.wanted(telling), &mut self.selected) else {
             return Ok(());
         };
-        if freshness == Freshness::Latest || selected.has_news(telling) {
+        if freshness == Freshness::Latest || selected.has_updates(telling) {
             selected.tell(&mut self.channel, freshness, telling).await?;
         }
         if self.has_unfetched() {

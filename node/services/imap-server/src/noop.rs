@@ -4,12 +4,12 @@
 use mailstore::front::Freshness;
 
 use super::outcome::{CommandResult, Done};
-use super::selected::Telling;
+use super::selected::UpdateMode;
 use super::session::Session;
 
 impl Session {
     pub(super) async fn noop(&mut self) -> CommandResult {
-        self.tell_all(Freshness::Latest, Telling::ALL).await?;
+        self.report_all(Freshness::Latest, UpdateMode::ALL).await?;
         Ok(Done::new("done"))
     }
 }

@@ -11,7 +11,7 @@ use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, SeqNum, SystemFlags, U
 use mail_session::channel::Channel;
 use mailstore::Account;
 use mailstore::front::{
-    AccountFeed, Expunges, FeedNews, Freshness, MailboxView, SelectMode, Update, Updates, ViewEntry,
+    AccountFeed, Expunges, FeedNotification, Freshness, MailboxView, SelectMode, Update, Updates, ViewEntry,
 };
 use mailstore::limits::KEYWORDS_PER_MAILBOX;
 use node_base::time_zone::ClusterZone;
@@ -47,7 +47,7 @@ pub(super) struct Selected {
 
 /// Which updates may be sent, and in what form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Telling {
+pub(super) struct UpdateMode {
     pub(super) expunges: Expunges,
     /// Whether FETCH has the UID, as in answers to UID commands (RFC 3501, section 6.4.8).
     pub(super) uids: bool,
@@ -55,7 +55,7 @@ pub(super) struct Telling {
     pub(super) flags: bool,
 }
 
-impl Telling {
+impl UpdateMode {
     /// Everything.
     pub(super) const ALL: Self = Self {
         expunges: Expunges::Tell,
@@ -122,7 +122,7 @@ impl Selected {
     pub(super) fn track(&mut self, tracking: Tracking) {
         self.tracking = tracking;
         if tracking != Tracking::Off {
-            self.view.tell_modseqs();
+            self.view.report_modseqs();
         }
     }
 
@@ -132,7 +132,7 @@ impl Selected {
     }
 
     /// Whether updates may be pending.
-    pub(super) fn has_news(&mut self, telling: Telling) -> bool {
+    pub(super) fn has_updates(&mut self, telling: UpdateMode) -> bool {
         while let Some(news) = self.feed.try_next() {
             self.stale |= self.concerns(&news);
         }
@@ -152,8 +152,8 @@ impl Selected {
     }
 
     /// Waits until updates may be pending. Cancel safe.
-    pub(super) async fn news(&mut self, telling: Telling) {
-        while !self.has_news(telling) {
+    pub(super) async fn news(&mut self, telling: UpdateMode) {
+        while !self.has_updates(telling) {
             match self.feed.next().await {
                 Some(news) => self.stale |= self.concerns(&news),
                 // The node is shutting down; the session learns that from its channel.
@@ -162,10 +162,10 @@ impl Selected {
         }
     }
 
-    fn concerns(&self, news: &FeedNews) -> bool {
+    fn concerns(&self, news: &FeedNotification) -> bool {
         match news {
-            FeedNews::Anything => true,
-            FeedNews::Changed(event) => {
+            FeedNotification::Anything => true,
+            FeedNotification::Changed(event) => {
                 event.mailboxes.contains(&self.view.mailbox()) && event.modseq > self.view.known()
             }
         }
@@ -189,7 +189,7 @@ impl Selected {
         &mut self,
         channel: &mut Channel,
         freshness: Freshness,
-        telling: Telling,
+        telling: UpdateMode,
     ) -> Result<(), Failure> {
         let updates = self.sync(freshness, telling.expunges).await?;
         // Boxed to keep an idle session's future small.
@@ -205,7 +205,7 @@ impl Selected {
         if self.tracking == Tracking::Off {
             for at in positions {
                 self.write_flags_of(&mut channel.out, seq_at(at), uids, None);
-                channel.relieve().await?;
+                channel.flush_if_full().await?;
             }
         } else {
             self.send_flags_with_modseqs(channel, &positions).await?;
@@ -222,13 +222,18 @@ impl Selected {
     ) -> Result<(), Failure> {
         for (at, modseq) in modseqs(&self.view, positions).await? {
             self.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
-            channel.relieve().await?;
+            channel.flush_if_full().await?;
         }
         Ok(())
     }
 
     /// Writes updates, and sends them whenever the buffer is full.
-    pub(super) async fn send(&self, channel: &mut Channel, updates: &Updates, telling: Telling) -> Result<(), Failure> {
+    pub(super) async fn send(
+        &self,
+        channel: &mut Channel,
+        updates: &Updates,
+        telling: UpdateMode,
+    ) -> Result<(), Failure> {
         if self.tracking == Tracking::Qresync {
             send_vanished(channel, false, &ranges_of(updates.vanished().map(Uid::get))).await?;
         }
@@ -242,16 +247,16 @@ impl Selected {
                 }
                 _ => self.write(&mut channel.out, &update, telling.uids),
             }
-            channel.relieve().await?;
+            channel.flush_if_full().await?;
         }
         Ok(())
     }
 
     /// Syncs and sends updates after a command has taken effect. Updates that cannot be read now are sent later.
-    pub(super) async fn tell_soon(&mut self, channel: &mut Channel, telling: Telling) -> Result<(), End> {
+    pub(super) async fn try_report_updates(&mut self, channel: &mut Channel, telling: UpdateMode) -> Result<(), End> {
         self.tell(channel, Freshness::Seen, telling)
             .await
-            .or_else(Failure::put_off)
+            .or_else(Failure::ignore_unless_fatal)
     }
 
     /// Writes one update as RFC 3501 has it.
@@ -316,7 +321,7 @@ impl Selected {
 pub(super) async fn send_vanished(channel: &mut Channel, earlier: bool, uids: &NumberRanges) -> Result<(), Failure> {
     let mut ranges = uids.iter();
     while response::write_vanished(&mut channel.out, earlier, &mut ranges) {
-        channel.relieve().await?;
+        channel.flush_if_full().await?;
     }
     Ok(())
 }

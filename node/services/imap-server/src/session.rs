@@ -13,7 +13,7 @@ use imap_wire::command::Tagged;
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
 use imap_wire::{Command, Event, ImapServer, NumberRanges, Numbering, Rejected, SessionState, Tag};
-use mail_session::channel::{Channel, Heard, Pace};
+use mail_session::channel::{Channel, ChannelEvent, ChannelLimits};
 use mail_session::sasl::Exchange;
 use mailstore::Account;
 use mailstore::front::Freshness;
@@ -30,10 +30,10 @@ use super::limits::{
 };
 use super::notify::Notifying;
 use super::outcome::{CommandResult, Done};
-use super::selected::{Selected, Telling};
+use super::selected::{Selected, UpdateMode};
 use crate::ImapContext;
 
-static PACE: Pace = Pace {
+static PACE: ChannelLimits = ChannelLimits {
     output_keep_bytes: OUTPUT_KEEP_BYTES,
     sent_in_place_bytes: SENT_IN_PLACE_BYTES,
     read_bytes_quiet: READ_BYTES_QUIET,
@@ -51,7 +51,7 @@ pub(super) struct Session {
     pub(super) account: Option<Account>,
     /// Boxed, because a session's future stores the session twice.
     pub(super) selected: Option<Box<Selected>>,
-    pub(super) doing: Doing,
+    pub(super) doing: InProgress,
     pub(super) tracking: Tracking,
     /// Whether the client has enabled IMAP4rev2.
     pub(super) is_rev2: bool,
@@ -69,7 +69,7 @@ pub(super) struct Session {
 }
 
 /// The command in progress, if it spans several events.
-pub(super) enum Doing {
+pub(super) enum InProgress {
     Nothing,
     /// AUTHENTICATE, between its lines.
     Exchange(Tag, Exchange),
@@ -84,7 +84,7 @@ pub(super) enum Doing {
 
 /// The reason why a session woke up.
 enum Action {
-    Heard(Heard),
+    ChannelEvent(ChannelEvent),
     News,
     KeepAlive,
     Timeout,
@@ -100,7 +100,7 @@ impl Session {
             context,
             account: None,
             selected: None,
-            doing: Doing::Nothing,
+            doing: InProgress::Nothing,
             tracking: Tracking::Off,
             is_rev2: false,
             notifying: None,
@@ -139,28 +139,28 @@ impl Session {
             self.channel.check()?;
             self.on_event(event).await?;
             self.renew_deadline();
-            self.channel.relieve().await?;
+            self.channel.flush_if_full().await?;
         }
         self.channel.flush().await?;
         match self.wait().await? {
-            Action::Heard(Heard::Client(input)) => {
+            Action::ChannelEvent(ChannelEvent::Client(input)) => {
                 self.machine.handle_input(&input);
                 Ok(())
             }
-            Action::Heard(Heard::Halt(halt)) => Err(halt.into()),
+            Action::ChannelEvent(ChannelEvent::Halt(halt)) => Err(halt.into()),
             // Some clients stay in IDLE indefinitely. A dead client is detected when writes to it fail.
             Action::News => {
-                if matches!(self.doing, Doing::Idle { .. }) {
+                if matches!(self.doing, InProgress::Idle { .. }) {
                     self.renew_deadline();
                 }
-                Box::pin(self.on_news()).await
+                Box::pin(self.on_update()).await
             }
             Action::KeepAlive => {
                 self.renew_deadline();
                 self.keep_alive();
                 Ok(())
             }
-            Action::Timeout if matches!(self.doing, Doing::Append(_)) => {
+            Action::Timeout if matches!(self.doing, InProgress::Append(_)) => {
                 let client = self.channel.connection.peer().ip();
                 self.context.session.refusals.report(Reached::UploadTime, client);
                 Err(End::Bye(None, "the message arrives too slowly".into()))
@@ -172,7 +172,7 @@ impl Session {
     /// The caller must flush first. Cancel safe in all its parts.
     async fn wait(&mut self) -> Result<Action, End> {
         let keep_alive_at = match self.doing {
-            Doing::Idle { keep_alive } => Some(keep_alive),
+            InProgress::Idle { keep_alive } => Some(keep_alive),
             _ => None,
         };
         // Most sessions idle for hours, so they hold no buffers meanwhile.
@@ -193,7 +193,7 @@ impl Session {
         tokio::select! {
             // A client that sends continuously must not delay the end of the session.
             biased;
-            heard = self.channel.hear(bytes_max) => Ok(Action::Heard(heard?)),
+            heard = self.channel.next_input(bytes_max) => Ok(Action::ChannelEvent(heard?)),
             () = wake.wait(selected, watch) => Ok(Action::News),
             () = sleep_until(self.deadline) => Ok(Action::Timeout),
             () = keep_alive => Ok(Action::KeepAlive),
@@ -206,7 +206,7 @@ impl Session {
             None => self.login_by.min(Instant::now() + AUTOLOGOUT_BEFORE_LOGIN),
         };
         self.deadline = match &self.doing {
-            Doing::Append(incoming) => deadline.min(incoming.ends_at()),
+            InProgress::Append(incoming) => deadline.min(incoming.ends_at()),
             _ => deadline,
         };
     }
@@ -227,7 +227,7 @@ impl Session {
             }
             Event::AppendEnd { tag } => {
                 let outcome = Box::pin(self.append_end()).await;
-                Box::pin(self.end_command(&tag, outcome, Some(Telling::ALL))).await
+                Box::pin(self.end_command(&tag, outcome, Some(UpdateMode::ALL))).await
             }
             Event::Rejected(rejected) => {
                 self.on_rejected(&rejected).await;
@@ -235,7 +235,7 @@ impl Session {
             }
             Event::AuthLine(line) => Box::pin(self.auth_line(line)).await,
             Event::IdleDone { tag } => {
-                self.doing = Doing::Nothing;
+                self.doing = InProgress::Nothing;
                 self.complete(&tag, Ok(Done::new("no longer idle")))
             }
             Event::Fatal { text } => Err(End::Bye(None, text.into())),
@@ -256,14 +256,14 @@ impl Session {
 
     /// Aborts the command in progress, and frees the bytes of messages that were not appended.
     async fn abandon(&mut self) {
-        if let Doing::Append(incoming) = std::mem::replace(&mut self.doing, Doing::Nothing) {
+        if let InProgress::Append(incoming) = std::mem::replace(&mut self.doing, InProgress::Nothing) {
             Box::pin(incoming.abort()).await;
         }
     }
 
     async fn on_command(&mut self, Tagged { tag, command }: Tagged) -> Result<(), End> {
-        let telling = telling_after(&command, self.tracking);
-        let own = self.foresee(&command);
+        let telling = update_mode_after(&command, self.tracking);
+        let own = self.expected_change(&command);
         let outcome = self.execute(&tag, command).await;
         if let (Some(own), Ok(_)) = (own, &outcome) {
             self.note_own(own);
@@ -278,7 +278,7 @@ impl Session {
     /// Runs a command; `None` when its answer comes with a later event.
     async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
         self.track_for(&command)?;
-        let _turn = self.turn_if(self.is_bulk(&command)).await?;
+        let _turn = self.permit_if(self.is_bulk(&command)).await?;
         let done = match command {
             Command::Authenticate(command) => return self.authenticate(tag, command).await,
             Command::Idle => return self.idle(tag).await.map(|()| None),
@@ -325,11 +325,11 @@ impl Session {
         &mut self,
         tag: &Tag,
         mut outcome: CommandResult,
-        telling: Option<Telling>,
+        telling: Option<UpdateMode>,
     ) -> Result<(), End> {
         let told = match (&outcome, telling) {
             (Err(Failure::End(_)), _) | (_, None) => Ok(()),
-            (_, Some(telling)) => self.tell_news(telling, outcome.as_ref().ok()).await,
+            (_, Some(telling)) => self.report_pending(telling, outcome.as_ref().ok()).await,
         };
         self.lower_highest_modseq(&mut outcome);
         self.complete(tag, outcome)?;
@@ -337,14 +337,14 @@ impl Session {
     }
 
     /// Reports other sessions' changes to the selected mailbox. Updates that cannot be read now are sent later.
-    async fn tell_news(&mut self, telling: Telling, done: Option<&Done>) -> Result<(), End> {
+    async fn report_pending(&mut self, telling: UpdateMode, done: Option<&Done>) -> Result<(), End> {
         let Some(selected) = &self.selected else {
             return Ok(());
         };
         let validity = selected.view.selected().info.uid_validity;
         let own = done.map_or(&[][..], |done| done.code.added_to(validity));
-        let told = self.tell_selected(Freshness::Seen, telling, own).await;
-        told.or_else(Failure::put_off)
+        let told = self.report_selected(Freshness::Seen, telling, own).await;
+        told.or_else(Failure::ignore_unless_fatal)
     }
 
     /// The only function that answers a command (DESIGN P1): OK if it is committed and applied, NO or BAD if it had no effect. An
@@ -381,25 +381,25 @@ impl Session {
 
 /// The updates that may precede a command's reply (RFC 3501, section 7.4.1). `None` for commands that change the state of the
 /// connection, and where the client would lose them.
-fn telling_after(command: &Command, tracking: Tracking) -> Option<Telling> {
+fn update_mode_after(command: &Command, tracking: Tracking) -> Option<UpdateMode> {
     if let Some(search) = command.search() {
         // RFC 7162, section 3.2.10.2.
         let keeps_numbers = tracking == Tracking::Qresync && search.key.has_sequence_numbers();
         return Some(if keeps_numbers {
-            Telling::NO_EXPUNGES
+            UpdateMode::NO_EXPUNGES
         } else {
-            Telling::during(search.numbering)
+            UpdateMode::during(search.numbering)
         });
     }
     match command {
-        Command::Fetch(fetch) => Some(Telling::during(fetch.numbering)),
-        Command::Store(store) => Some(Telling::during(store.numbering)),
-        Command::Copy(copy) | Command::Move(copy) if copy.numbering == Numbering::Uid => Some(Telling::ALL_BY_UID),
-        Command::UidExpunge(_) => Some(Telling::ALL_BY_UID),
+        Command::Fetch(fetch) => Some(UpdateMode::during(fetch.numbering)),
+        Command::Store(store) => Some(UpdateMode::during(store.numbering)),
+        Command::Copy(copy) | Command::Move(copy) if copy.numbering == Numbering::Uid => Some(UpdateMode::ALL_BY_UID),
+        Command::UidExpunge(_) => Some(UpdateMode::ALL_BY_UID),
         // Clients that query one mailbox while another is selected discard updates of the selected one, and never recover them.
         Command::Status(_) => None,
         Command::List(list) if !list.options.status.is_empty() => None,
         Command::StartTls | Command::Authenticate(_) | Command::Login(_) | Command::Logout => None,
-        _ => Some(Telling::ALL),
+        _ => Some(UpdateMode::ALL),
     }
 }

@@ -21,11 +21,11 @@ impl Session {
         if info.no_select {
             return Err(StoreError::from(Rejection::NotSelectable).into());
         }
-        self.tell_status(&command.mailbox, &info, &command.items).await?;
+        self.report_status(&command.mailbox, &info, &command.items).await?;
         Ok(Done::new("that is all"))
     }
 
-    pub(super) async fn tell_status(
+    pub(super) async fn report_status(
         &mut self,
         name: &MailboxName,
         info: &MailboxInfo,

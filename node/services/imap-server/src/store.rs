@@ -15,7 +15,7 @@ use super::condstore::Tracking;
 use super::error::{End, Failure};
 use super::limits::MESSAGES_PER_TURN;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::{Selected, Telling};
+use super::selected::{Selected, UpdateMode};
 use super::selection::{numbers, positions, uids};
 use super::session::Session;
 
@@ -27,7 +27,7 @@ impl Session {
         }
         let view = &selected.view;
         let uids = uids(view, &positions(selected, command.numbering, &command.set)?);
-        let telling = Telling::during(command.numbering);
+        let telling = UpdateMode::during(command.numbering);
         if let Some(since) = command.unchanged_since {
             return Box::pin(self.store_unchanged(command, &uids, since)).await;
         }
@@ -35,7 +35,7 @@ impl Session {
         if changes_nothing(&command, view, &uids) {
             selected.tell(&mut self.channel, Freshness::Latest, telling).await?;
             if changes_nothing(&command, &selected.view, &uids) {
-                self.tell_stored(&command, &Updates::default(), &uids, &MessageList::default())
+                self.report_stored(&command, &Updates::default(), &uids, &MessageList::default())
                     .await?;
                 return Ok(self.stored(&command, &uids));
             }
@@ -50,7 +50,7 @@ impl Session {
             .store_flags(view.mailbox(), &uids, mode, &command.flags)
             .await;
         stored.map_err(Failure::of_selected)?;
-        self.tell_result(&command, &uids, &before).await?;
+        self.report_result(&command, &uids, &before).await?;
         Ok(self.stored(&command, &uids))
     }
 
@@ -64,7 +64,7 @@ impl Session {
         let positions: Vec<_> = modified.iter().filter_map(|uid| view.entries().position(uid)).collect();
         let modified = numbers(view, command.numbering, &positions);
         command.silent = false;
-        self.tell_result(&command, uids, &MessageList::default()).await?;
+        self.report_result(&command, uids, &MessageList::default()).await?;
         if modified.is_empty() {
             return Ok(self.stored(&command, uids));
         }
@@ -75,15 +75,15 @@ impl Session {
     }
 
     /// Reports the stored flags. Flags that cannot be read now are reported later.
-    async fn tell_result(&mut self, command: &Store, uids: &[Uid], before: &MessageList) -> Result<(), End> {
+    async fn report_result(&mut self, command: &Store, uids: &[Uid], before: &MessageList) -> Result<(), End> {
         let Some(selected) = &mut self.selected else {
             return Ok(());
         };
         let told = match selected
-            .sync(Freshness::Seen, Telling::during(command.numbering).expunges)
+            .sync(Freshness::Seen, UpdateMode::during(command.numbering).expunges)
             .await
         {
-            Ok(updates) => self.tell_stored(command, &updates, uids, before).await,
+            Ok(updates) => self.report_stored(command, &updates, uids, before).await,
             Err(failure) => Err(failure),
         };
         if let Some(selected) = &mut self.selected {
@@ -94,10 +94,10 @@ impl Session {
                 selected.owe_flags(undone.into_iter());
             }
         }
-        told.or_else(Failure::put_off)
+        told.or_else(Failure::ignore_unless_fatal)
     }
 
-    async fn tell_stored(
+    async fn report_stored(
         &mut self,
         command: &Store,
         updates: &Updates,
@@ -107,7 +107,7 @@ impl Session {
         let Some(selected) = &self.selected else { return Ok(()) };
         if selected.tracking != Tracking::Off {
             let asked = if command.silent { &[] } else { uids };
-            return Box::pin(tell_with_modseqs(selected, &mut self.channel, updates, asked)).await;
+            return Box::pin(report_with_modseqs(selected, &mut self.channel, updates, asked)).await;
         }
         let by_uid = command.numbering == Numbering::Uid;
         for update in updates.iter() {
@@ -123,7 +123,7 @@ impl Session {
             };
             if !is_told_otherwise {
                 selected.write(&mut self.channel.out, &update, by_uid);
-                self.channel.relieve().await?;
+                self.channel.flush_if_full().await?;
             }
         }
         if !command.silent {
@@ -131,7 +131,7 @@ impl Session {
             let there = uids.iter().filter(|uid| !view.is_held_back(**uid));
             for seq in there.filter_map(|uid| view.seq_of(*uid)) {
                 selected.write_flags_of(&mut self.channel.out, seq, by_uid, None);
-                self.channel.relieve().await?;
+                self.channel.flush_if_full().await?;
             }
         }
         Ok(())
@@ -150,13 +150,13 @@ impl Session {
 }
 
 /// Sends the updates, and then those of `asked` that have none.
-async fn tell_with_modseqs(
+async fn report_with_modseqs(
     selected: &Selected,
     channel: &mut Channel,
     updates: &Updates,
     asked: &[Uid],
 ) -> Result<(), Failure> {
-    selected.send(channel, updates, Telling::ALL_BY_UID).await?;
+    selected.send(channel, updates, UpdateMode::ALL_BY_UID).await?;
     let view = &selected.view;
     let untold = asked
         .iter()

@@ -17,5 +17,5 @@ pub(super) async fn report(
     tracing::error!(%account, mailbox = %view.mailbox(), uid, %error, "failed to read a message");
     let text = format!("the message with UID {uid} is damaged and cannot be read");
     write_untagged(&mut channel.out, Status::No, Some(&Code::Corruption), &text);
-    channel.relieve().await
+    channel.flush_if_full().await
 }

@@ -24,7 +24,7 @@ use super::limits::{OUTPUT_BYTES, READ_BYTES_BUSY, START_TLS_WITHIN, WRITE_BYTES
 pub struct Gone;
 
 /// The bounds that differ between protocols.
-pub struct Pace {
+pub struct ChannelLimits {
     /// An output buffer larger than this is freed after a flush.
     pub output_keep_bytes: usize,
     /// Data of at least this size is sent directly, without a copy into the output buffer.
@@ -39,7 +39,7 @@ pub struct Pace {
 
 /// The event that ends a session's wait.
 #[derive(Debug)]
-pub enum Heard {
+pub enum ChannelEvent {
     /// Input from the client. Never empty.
     Client(BytesMut),
     /// The session is to end.
@@ -70,7 +70,7 @@ pub struct Channel {
     /// Bytes that were sent.
     sent: u64,
     read_bytes: usize,
-    pace: &'static Pace,
+    pace: &'static ChannelLimits,
     /// When the connection's lifetime ends, if it is limited.
     pub ends_at: Option<Instant>,
     stopping: watch::Receiver<bool>,
@@ -81,7 +81,7 @@ pub struct Channel {
 }
 
 impl Channel {
-    pub fn new(connection: Connection, pace: &'static Pace, stopping: watch::Receiver<bool>) -> Self {
+    pub fn new(connection: Connection, pace: &'static ChannelLimits, stopping: watch::Receiver<bool>) -> Self {
         Self {
             connection,
             deflate: None,
@@ -103,7 +103,7 @@ impl Channel {
 
     /// Waits for at most `bytes_max` bytes of input, or for a signal to end the session. Each signal is returned once. Cancel
     /// safe.
-    pub async fn hear(&mut self, bytes_max: usize) -> Result<Heard, Gone> {
+    pub async fn next_input(&mut self, bytes_max: usize) -> Result<ChannelEvent, Gone> {
         let mut input = BytesMut::new();
         let bytes_max = bytes_max.min(self.read_bytes);
         let pass = self.pass.as_ref();
@@ -126,11 +126,11 @@ impl Channel {
             // A sender that is gone counts as a stop, too.
             _ = self.stopping.wait_for(|stopping| *stopping), if !self.has_told_stop => {
                 self.has_told_stop = true;
-                Ok(Heard::Halt(Halt::Stopping))
+                Ok(ChannelEvent::Halt(Halt::Stopping))
             }
             () = locked_out => {
                 self.pass = None;
-                Ok(Heard::Halt(Halt::LockedOut))
+                Ok(ChannelEvent::Halt(Halt::LockedOut))
             }
             read = read => {
                 let len = read.map_err(|_| Gone)?;
@@ -139,7 +139,7 @@ impl Channel {
                 }
                 let is_busy = len >= self.pace.read_bytes_quiet;
                 self.read_bytes = if is_busy { READ_BYTES_BUSY } else { self.pace.read_bytes_quiet };
-                Ok(Heard::Client(input))
+                Ok(ChannelEvent::Client(input))
             }
         }
     }
@@ -171,7 +171,7 @@ impl Channel {
     }
 
     /// Sends the buffered output if the buffer is full.
-    pub async fn relieve(&mut self) -> Result<(), Gone> {
+    pub async fn flush_if_full(&mut self) -> Result<(), Gone> {
         if self.out.len() >= OUTPUT_BYTES {
             self.send_waiting().await?;
         }
@@ -190,7 +190,7 @@ impl Channel {
     pub async fn send(&mut self, bytes: &[u8]) -> Result<(), Gone> {
         if bytes.len() < self.pace.sent_in_place_bytes {
             self.out.extend_from_slice(bytes);
-            return self.relieve().await;
+            return self.flush_if_full().await;
         }
         self.send_waiting().await?;
         self.write(bytes).await

@@ -38,12 +38,12 @@ pub fn auth_policy(connection: &Connection, context: &SessionContext) -> AuthPol
     }
 }
 
-/// [`Applicant::protocol`] at the ports of IMAP.
+/// [`LoginClient::protocol`] at the ports of IMAP.
 pub const IMAP: &str = "imap";
 
 /// A client that wants to log in.
 #[derive(Clone, Copy)]
-pub struct Applicant<'a> {
+pub struct LoginClient<'a> {
     pub context: &'a SessionContext,
     /// The protocol's name in the log and in the list of sessions.
     pub protocol: &'static str,
@@ -53,7 +53,7 @@ pub struct Applicant<'a> {
 /// A logged-in user. The session continues while the pass is valid.
 pub type Admitted = (LoggedIn, Pass);
 
-impl Applicant<'_> {
+impl LoginClient<'_> {
     pub fn peer(self) -> IpAddr {
         self.connection.peer().ip()
     }

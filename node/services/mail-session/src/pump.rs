@@ -18,10 +18,10 @@ use net::connection::Connection;
 use tokio::sync::watch;
 use tokio::time::sleep_until;
 
-use super::channel::{Channel, Gone, Halt, Heard, Pace, now};
+use super::channel::{Channel, ChannelEvent, ChannelLimits, Gone, Halt, now};
 use super::limits::{CLOSE_WITHIN, CONNECTION_WITHIN, OUTPUT_BYTES, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET};
 
-static PACE: Pace = Pace {
+static PACE: ChannelLimits = ChannelLimits {
     output_keep_bytes: OUTPUT_KEEP_BYTES,
     sent_in_place_bytes: OUTPUT_BYTES,
     read_bytes_quiet: READ_BYTES_QUIET,
@@ -114,13 +114,13 @@ impl<M: Machine> Pump<M> {
         let deadline = ends_at.map_or(deadline, |ends_at| deadline.min(ends_at));
         tokio::select! {
             biased;
-            heard = self.channel.hear(room) => match heard? {
-                Heard::Client(input) => {
+            heard = self.channel.next_input(room) => match heard? {
+                ChannelEvent::Client(input) => {
                     let taken = self.machine.receive(&input, now());
                     assert_eq!(taken, input.len(), "no more was read than there is room");
                 }
-                Heard::Halt(Halt::Stopping) => self.machine.shut_down(),
-                Heard::Halt(Halt::LockedOut) => self.machine.lock_out(),
+                ChannelEvent::Halt(Halt::Stopping) => self.machine.shut_down(),
+                ChannelEvent::Halt(Halt::LockedOut) => self.machine.lock_out(),
             },
             () = sleep_until(deadline.into()) => self.machine.time_out(),
         }

@@ -25,7 +25,7 @@ use mail_model::{LoginExchange, LoginStep, SaslError, read_plain};
 use self::bearer::Bearer;
 use self::gs2::Binding;
 use self::scram::{ClientFirst, ServerFirst};
-use super::login::{Admitted, Applicant, IMAP, acting_as};
+use super::login::{Admitted, IMAP, LoginClient, acting_as};
 
 const OAUTHBEARER: &str = "OAUTHBEARER";
 const XOAUTH2: &str = "XOAUTH2";
@@ -73,7 +73,7 @@ fn challenge(text: impl Into<Vec<u8>>, awaited: Awaited) -> Outcome {
     Outcome::Challenge(text.into(), Exchange(Box::new(awaited)))
 }
 
-impl Applicant<'_> {
+impl LoginClient<'_> {
     /// The names of the mechanisms, for when this connection takes passwords.
     pub fn mechanisms(self) -> &'static [&'static str] {
         let auth = &self.context.auth;

@@ -17,8 +17,8 @@ use tokio::sync::watch;
 
 use crate::keys::OwnKey;
 use crate::machines::Machines;
-use crate::shelves::{KeptShelf, Shelves};
-use crate::upkeep::Known;
+use crate::shelves::{ShelfHandle, Shelves};
+use crate::upkeep::DirectoryView;
 
 /// Builds the status report of this node. The `node` crate provides it, since only that knows all services.
 pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
@@ -43,7 +43,7 @@ pub struct NodeContext {
     pub replicator: NodeReplicator,
     pub journal: Journal,
     /// The replica placement, as last read from the directory.
-    pub known: watch::Sender<Known>,
+    pub known: watch::Sender<DirectoryView>,
     /// The shelves of the cluster that were recently nearly full.
     pub filled: watch::Sender<BTreeSet<ShelfId>>,
     /// The highest level that this program knows.
@@ -83,7 +83,7 @@ impl NodeContext {
     }
 
     /// Returns the status of one shelf of this node.
-    pub fn shelf_row(&self, shelf: &KeptShelf) -> ShelfRow {
+    pub fn shelf_row(&self, shelf: &ShelfHandle) -> ShelfRow {
         let groups = self.known.borrow().groups.clone();
         let mut rows = groups.values().flatten();
         shelf.row(rows.all(|row| row.retired || row.place.shelf != shelf.id))
@@ -155,9 +155,9 @@ fn clock_ailment(clock: ClockStatus) -> Option<String> {
         ));
     }
     let by = seconds(clock.ahead_ms);
-    clock
-        .is_off
-        .then(|| format!("its clock is {by} relative to the other nodes; it does not lead until the clock is corrected"))
+    clock.is_off.then(|| {
+        format!("its clock is {by} relative to the other nodes; it does not lead until the clock is corrected")
+    })
 }
 
 #[cfg(test)]
@@ -174,7 +174,7 @@ mod tests {
         };
         let told = clock_ailment(off).unwrap();
         assert!(
-            told.starts_with("its clock is 7 s behind next to the other nodes'"),
+            told.starts_with("its clock is 7 s behind relative to the other nodes"),
             "{told}"
         );
         let jumped = ClockStatus {

@@ -17,7 +17,7 @@ use tokio::time::{Instant, timeout};
 
 use crate::context::NodeContext;
 use crate::keys::own::Keys;
-use crate::keys::plan::{self, Fit, KeyStep, Outlook, SecretStep};
+use crate::keys::plan::{self, Fit, KeyStep, SecretContext, SecretStep};
 use crate::keys::seal::{Opener, Recipients, Seal};
 use crate::keys::{Tickets, remedy, tickets, wrappers};
 use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY, SECRET_SEAL_TIMEOUT};
@@ -26,7 +26,7 @@ use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY, SECRET_SEAL_TIMEOUT};
 pub type SrsKeySink = Box<dyn Fn(&[u8], u64) + Send + Sync>;
 
 /// The worker that rotates keys and secrets.
-pub struct KeyKeeper {
+pub struct KeyRotator {
     local: Arc<NodeContext>,
     directory: Directory,
     tickets: Arc<Tickets>,
@@ -77,7 +77,7 @@ impl Stability {
     }
 }
 
-impl Worker for KeyKeeper {
+impl Worker for KeyRotator {
     const NAME: &'static str = "keys";
 
     async fn work(&self) {
@@ -93,7 +93,7 @@ impl Worker for KeyKeeper {
     }
 }
 
-impl KeyKeeper {
+impl KeyRotator {
     /// Reads the certificate of the CA. Blocks.
     pub fn new(
         local: Arc<NodeContext>,
@@ -197,7 +197,7 @@ impl KeyKeeper {
         let keys = secrets.iter().map(recipients).collect();
         let stable = stable.update(&dead, keys, Instant::now()).min(waited);
         let planned = secrets.iter().map(|secret| {
-            let outlook = Outlook {
+            let outlook = SecretContext {
                 own: self.local.id,
                 can_open: secret.content.is_some(),
                 is_lasting: secret.name != SecretName::TicketKeys,

@@ -95,7 +95,7 @@ impl Socket {
 
 impl Stream {
     /// Writes one line if that does not block, and closes the connection.
-    pub fn turn_away(self, line: &str) {
+    pub fn reject_with(self, line: &str) {
         // Best effort: a client that misses the line still sees the connection close.
         let _ = match self {
             Self::Tcp(stream) => stream.into_std().and_then(|mut stream| stream.write(line.as_bytes())),

@@ -88,7 +88,7 @@ enum Set {
 const STRANGERS: Set = Set::Of(Payer::Strangers);
 
 /// One connection.
-struct Place {
+struct ConnectionSlot {
     /// The client before any login. A load balancer is trusted until it has named its client.
     client: Client,
     /// Whether the connection is still charged to the rate limits of its networks.
@@ -99,7 +99,7 @@ struct Place {
 
 struct Counts {
     /// Indexed by connection number. Numbers increase.
-    places: HashMap<u64, Place>,
+    places: HashMap<u64, ConnectionSlot>,
     next: u64,
     /// Includes those of displaced connections whose sessions have not ended yet.
     tickets: usize,
@@ -165,7 +165,7 @@ impl Admission {
         let (number, cutter) = (counts.next, Arc::<Cutter>::default());
         counts.next += 1;
         counts.tickets += 1;
-        let place = Place {
+        let place = ConnectionSlot {
             client: Client::Trusted,
             is_charged: false,
             sets: Vec::new(),
@@ -287,7 +287,7 @@ impl Counts {
         }
     }
 
-    fn remove(&mut self, number: u64) -> Option<Place> {
+    fn remove(&mut self, number: u64) -> Option<ConnectionSlot> {
         self.move_to(number, Vec::new());
         self.places.remove(&number)
     }

@@ -23,7 +23,7 @@ pub enum Refused {
     Disabled,
 }
 
-struct Told {
+struct LastLogged {
     at: Instant,
     /// The refusals suppressed since then.
     untold: u64,
@@ -32,7 +32,7 @@ struct Told {
 /// Tracks when each kind of refusal was last logged for each network.
 #[derive(Default)]
 pub struct Refusals {
-    told: Mutex<HashMap<(Refused, ClientNetwork), Told>>,
+    told: Mutex<HashMap<(Refused, ClientNetwork), LastLogged>>,
 }
 
 impl Refusals {
@@ -47,7 +47,7 @@ impl Refusals {
     /// Counts a refusal. If it should be logged, returns the number of suppressed refusals before it.
     pub fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
         let (key, now) = ((refused, ClientNetwork::of(client, NetworkSize::Host)), Instant::now());
-        let is_recent = |told: &Told| now.saturating_duration_since(told.at) < REFUSALS_TOLD_EVERY;
+        let is_recent = |told: &LastLogged| now.saturating_duration_since(told.at) < REFUSALS_TOLD_EVERY;
         let mut all = self.told.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(told) = all.get_mut(&key).filter(|told| is_recent(told)) {
             told.untold += 1;
@@ -60,7 +60,7 @@ impl Refusals {
         if all.len() >= REFUSALS_NETWORKS_MAX {
             return None;
         }
-        all.insert(key, Told { at: now, untold: 0 });
+        all.insert(key, LastLogged { at: now, untold: 0 });
         Some(untold)
     }
 }

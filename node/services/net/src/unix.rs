@@ -183,7 +183,7 @@ mod tests {
         let path = dir.path().join("lmtp");
         fs::write(&path, "a letter").unwrap();
         let text = refusal(&socket(&path));
-        assert!(text.contains("is no socket"), "{text}");
+        assert!(text.contains("is not a socket"), "{text}");
         assert_eq!(fs::read_to_string(&path).unwrap(), "a letter");
     }
 

@@ -17,7 +17,7 @@ pub fn is_there() -> bool {
 }
 
 /// Reports that the node is ready, and starts the watchdog pings if they are enabled.
-pub fn tell_ready(node: &str) {
+pub fn notify_ready(node: &str) {
     tell(&[NotifyState::Ready, NotifyState::Status(&format!("node {node} serves"))]);
     if let Some(within) = sd_notify::watchdog_enabled() {
         tokio::spawn(show_life(within / SIGNS_OF_LIFE_PER_WATCHDOG));
@@ -25,7 +25,7 @@ pub fn tell_ready(node: &str) {
 }
 
 /// Reports that the node has begun to stop.
-pub fn tell_stopping() {
+pub fn notify_stopping() {
     tell(&[NotifyState::Stopping]);
 }
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 use auth::{Access, Authenticator};
 use cluster_config::{DkimConfig, InboundConfig, Networks, OutboundConfig};
 use delivery::log::DeliveryLog;
-use delivery::{DeliveryContext, WayOut};
+use delivery::{DeliveryContext, RelayPolicy};
 use directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
 use dkim::Dkim;
 use mail_model::{Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
@@ -117,19 +117,26 @@ fn groups(level: Level) -> Vec<GroupPlan> {
 
 /// A node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
 pub async fn node_with_accounts(accounts: usize) -> TestNode {
-    node_at(LevelMark::default(), WayOut::default(), Dkim::default(), None, accounts).await
+    node_at(
+        LevelMark::default(),
+        RelayPolicy::default(),
+        Dkim::default(),
+        None,
+        accounts,
+    )
+    .await
 }
 
 /// The same at the level of the allow and deny lists.
 pub async fn node_with_lists(accounts: usize) -> TestNode {
     let level = directory::testing::mark(Level::SCREENING.0);
-    node_at(level, WayOut::default(), Dkim::default(), None, accounts).await
+    node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await
 }
 
 /// The same at the level of app passwords. It offers SCRAM.
 pub async fn node_with_scram(accounts: usize) -> TestNode {
     let level = directory::testing::mark(Level::APP_PASSWORDS.0);
-    let node = node_at(level, WayOut::default(), Dkim::default(), None, accounts).await;
+    let node = node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await;
     let TestServices { auth, directory, .. } = &*node.services;
     auth.look_for_scram(directory, &mut None).await;
     node
@@ -138,7 +145,14 @@ pub async fn node_with_scram(accounts: usize) -> TestNode {
 /// The same with `[inbound]`, at its level.
 pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
     let level = directory::testing::mark(Level::SCREENING.0);
-    node_at(level, WayOut::default(), Dkim::default(), Some((inbound, "")), accounts).await
+    node_at(
+        level,
+        RelayPolicy::default(),
+        Dkim::default(),
+        Some((inbound, "")),
+        accounts,
+    )
+    .await
 }
 
 /// The same with `[inbound]` and `[outbound]`. `zone` has all records of the DNS.
@@ -166,7 +180,7 @@ pub async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
     node_at(level, way_out(), dkim, None, accounts).await
 }
 
-fn way_out() -> WayOut {
+fn way_out() -> RelayPolicy {
     let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("leaves others out");
     let config = OutboundConfig {
         relay_from: networks("10.1.0.0/16"),
@@ -176,14 +190,14 @@ fn way_out() -> WayOut {
         smarthosts: Vec::new(),
         dkim: DkimConfig::default(),
     };
-    let way_out = WayOut::new(Some(config), networks("10.1.0.9"), NODE, true);
+    let way_out = RelayPolicy::new(Some(config), networks("10.1.0.9"), NODE, true);
     way_out.set_srs_keys(&[7; 32], 0);
     way_out
 }
 
 async fn node_at(
     level: LevelMark,
-    way_out: WayOut,
+    way_out: RelayPolicy,
     dkim: Dkim,
     inbound: Option<(InboundConfig, &str)>,
     accounts: usize,

@@ -21,7 +21,7 @@ pub(super) type ClaimName = (OutboundName, LogIndex);
 pub(super) struct Claims(Arc<Mutex<HashMap<ClaimName, watch::Sender<Instant>>>>);
 
 /// One claim. It is renewed, and holds its semaphore permits, until it is dropped.
-pub(super) struct Held {
+pub(super) struct ClaimGuard {
     pub(super) name: ClaimName,
     end: watch::Sender<Instant>,
     claims: Claims,
@@ -30,10 +30,10 @@ pub(super) struct Held {
 
 impl Claims {
     /// A claim that was asked for at `asked_at`.
-    pub(super) fn hold(&self, name: ClaimName, asked_at: Instant, places: Option<OwnedSemaphorePermit>) -> Held {
+    pub(super) fn hold(&self, name: ClaimName, asked_at: Instant, places: Option<OwnedSemaphorePermit>) -> ClaimGuard {
         let end = watch::Sender::new(asked_at + CLAIM_USED_FOR);
         self.lock().insert(name, end.clone());
-        Held {
+        ClaimGuard {
             name,
             end,
             claims: self.clone(),
@@ -76,14 +76,14 @@ impl Claims {
     }
 }
 
-impl Held {
+impl ClaimGuard {
     /// Subscribes to the expiry time of the claim.
     pub(super) fn end(&self) -> watch::Receiver<Instant> {
         self.end.subscribe()
     }
 }
 
-impl Drop for Held {
+impl Drop for ClaimGuard {
     fn drop(&mut self) {
         self.claims.lock().remove(&self.name);
     }

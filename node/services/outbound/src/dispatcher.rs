@@ -1,4 +1,4 @@
-//! The outbound queue worker of this node. It runs a [`Shift`] for each group, and tells the runners which nodes can send.
+//! The outbound queue worker of this node. It runs a [`QueueRunner`] for each group, and tells the runners which nodes can send.
 //!
 //! Invariant: all queue runners share [`CLAIMED_RECIPIENTS_MAX`] permits, in FIFO order.
 
@@ -18,13 +18,13 @@ use tokio::time::{sleep, timeout};
 use tokio_util::task::task_tracker::TaskTrackerToken;
 
 use super::Fitness;
-use super::courier::Courier;
+use super::courier::SmtpClient;
 use super::limits::{CLAIMED_RECIPIENTS_MAX, CLAIMS_END_WITHIN, COUNTED_EVERY, NOTICES_AT_ONCE, ROSTER_EVERY};
-use super::post::{NodePost, Post};
-use super::shift::Shift;
+use super::post::{NodeOutboundEnv, OutboundEnv};
+use super::shift::QueueRunner;
 
 /// The state that the queue runners of a node share.
-pub(super) struct Office<P> {
+pub(super) struct OutboundContext<P> {
     pub(super) post: P,
     pub(super) notifier: Notifier,
     pub(super) delivery_log: DeliveryLog,
@@ -40,7 +40,7 @@ pub(super) struct Office<P> {
 
 /// Starts and supervises the queue runners. It exits when the node stops.
 pub(super) struct Dispatcher<P> {
-    pub(super) office: Arc<Office<P>>,
+    pub(super) office: Arc<OutboundContext<P>>,
     /// Shutdown waits for this worker as for a session, because releasing claims needs the groups.
     pub(super) _session: TaskTrackerToken,
 }
@@ -49,11 +49,11 @@ pub(super) struct Dispatcher<P> {
 pub fn dispatcher(
     delivery: &DeliveryContext,
     local: Arc<NodeContext>,
-    (courier, fitness): (Courier, Fitness),
+    (courier, fitness): (SmtpClient, Fitness),
     session: TaskTrackerToken,
 ) -> impl Worker + use<> {
-    let office = Office {
-        post: NodePost::new(local.clone(), fitness, delivery.directory.clone(), courier),
+    let office = OutboundContext {
+        post: NodeOutboundEnv::new(local.clone(), fitness, delivery.directory.clone(), courier),
         notifier: Notifier::new(delivery),
         delivery_log: delivery.delivery_log.clone(),
         settings: delivery.settings.clone(),
@@ -68,7 +68,7 @@ pub fn dispatcher(
     }
 }
 
-impl<P: Post> Worker for Dispatcher<P> {
+impl<P: OutboundEnv> Worker for Dispatcher<P> {
     const NAME: &'static str = "outbound";
 
     async fn work(&self) {
@@ -76,7 +76,7 @@ impl<P: Post> Worker for Dispatcher<P> {
         let mut shifts = JoinSet::new();
         tokio::select! {
             () = self.office.stopped() => {}
-            () = self.staff(&mut shifts) => {}
+            () = self.start_runners(&mut shifts) => {}
             () = self.count() => {}
         }
         if timeout(CLAIMS_END_WITHIN, shifts.join_all()).await.is_err() {
@@ -85,10 +85,10 @@ impl<P: Post> Worker for Dispatcher<P> {
     }
 }
 
-impl<P: Post> Dispatcher<P> {
+impl<P: OutboundEnv> Dispatcher<P> {
     /// Starts a queue runner for each group that has none, and keeps the roster up to date. Runs forever.
-    async fn staff(&self, shifts: &mut JoinSet<()>) {
-        let Office { post, notifier, .. } = &*self.office;
+    async fn start_runners(&self, shifts: &mut JoinSet<()>) {
+        let OutboundContext { post, notifier, .. } = &*self.office;
         let roster = loop {
             match post.roster().await {
                 Some(first) => break watch::Sender::new(first),
@@ -99,7 +99,7 @@ impl<P: Post> Dispatcher<P> {
         loop {
             for group in notifier.store.outbound_groups() {
                 if staffed.insert(group) {
-                    let shift = Shift::new(self.office.clone(), notifier.store.outbound(group));
+                    let shift = QueueRunner::new(self.office.clone(), notifier.store.outbound(group));
                     shifts.spawn(shift.run(roster.subscribe()));
                 }
             }
@@ -121,7 +121,7 @@ impl<P: Post> Dispatcher<P> {
     /// Exports gauges for the queues that this node leads, so that a sum over all nodes counts each queue once. Runs forever.
     #[expect(clippy::cast_precision_loss, reason = "a gauge is a float")]
     async fn count(&self) {
-        let Office { post, notifier, .. } = &*self.office;
+        let OutboundContext { post, notifier, .. } = &*self.office;
         loop {
             let (mut rows, mut held, mut age_ms) = (0, 0, 0);
             let queues = notifier
@@ -147,7 +147,7 @@ impl<P: Post> Dispatcher<P> {
     }
 }
 
-impl<P> Office<P> {
+impl<P> OutboundContext<P> {
     /// Waits until the node stops. Cancel safe.
     pub(super) async fn stopped(&self) {
         // A closed channel means that the node is gone.

@@ -9,20 +9,20 @@ use mailstore::command::{RecipientResult, Settlement, Verdict};
 use mailstore::front::OutboundQueue;
 use mailstore::limits::LAST_WORDS_BYTES_MAX;
 use mailstore::query::OutboundEntry;
-use mailstore::record::{Lane, LastWords, Originator, OutboundRecipient, Purpose};
+use mailstore::record::{Lane, Originator, OutboundRecipient, Purpose, RemoteOutcome};
 
-use super::claims::Held;
+use super::claims::ClaimGuard;
 use super::content::{Queued, stored_body};
-use super::dispatcher::Office;
-use super::parcel::{Attempt, NotTried, Parcel, Protection};
-use super::post::Post;
+use super::dispatcher::OutboundContext;
+use super::parcel::{Attempt, ClaimedMessage, NotTried, Protection};
+use super::post::OutboundEnv;
 
 /// The protocol name of outbound attempts in the delivery log.
 const PROTOCOL: &str = "outbound";
 
 /// The task that processes one claimed row.
-pub(super) struct Errand<P> {
-    pub(super) office: Arc<Office<P>>,
+pub(super) struct SendTask<P> {
+    pub(super) office: Arc<OutboundContext<P>>,
     pub(super) queue: OutboundQueue,
     pub(super) own: NodeId,
     /// Where the row was claimed from.
@@ -30,13 +30,13 @@ pub(super) struct Errand<P> {
     pub(super) entry: OutboundEntry,
 }
 
-impl<P: Post> Errand<P> {
-    pub(super) async fn run(self, held: &Held) -> Settlement {
+impl<P: OutboundEnv> SendTask<P> {
+    pub(super) async fn run(self, held: &ClaimGuard) -> Settlement {
         let row = &self.entry.row;
         let owes_notice = row.recipients.iter().any(|to| to.owed.is_some());
         // Boxed, so that the thousands of tasks that wait for a connection stay small.
         let told = if owes_notice {
-            Box::pin(self.tell()).await
+            Box::pin(self.send_notices()).await
         } else {
             Vec::new()
         };
@@ -73,10 +73,10 @@ impl<P: Post> Errand<P> {
         self.entry.row.claim.map_or(Purpose::Notices, |claim| claim.purpose)
     }
 
-    fn parcel(&self, host: &Host, held: &Held) -> Parcel {
+    fn parcel(&self, host: &Host, held: &ClaimGuard) -> ClaimedMessage {
         let OutboundEntry { message, row, .. } = &self.entry;
         let envelope = &message.envelope;
-        Parcel {
+        ClaimedMessage {
             host: host.clone(),
             sender: envelope.sender.clone(),
             dsn: envelope.dsn.clone(),
@@ -155,7 +155,7 @@ fn result(recipient: u16, attempt: Attempt) -> RecipientResult {
     RecipientResult {
         recipient,
         verdict: attempt.verdict,
-        words: LastWords {
+        words: RemoteOutcome {
             status: attempt.status,
             text: clipped(attempt.words, LAST_WORDS_BYTES_MAX),
             is_reply: attempt.is_reply,

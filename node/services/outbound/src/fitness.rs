@@ -75,8 +75,8 @@ impl Verdict {
 
     /// `names` are those of the PTR records, `addresses` those of the HELO name.
     fn of(sender: &Sender, names: Result<Vec<String>, NoAnswer>, addresses: Result<Vec<IpAddr>, NoAnswer>) -> Self {
-        let ptr = names.map(|names| sender.ptr_flaw(&names));
-        match (ptr, addresses.map(|addresses| sender.helo_flaw(&addresses))) {
+        let ptr = names.map(|names| sender.ptr_problem(&names));
+        match (ptr, addresses.map(|addresses| sender.helo_problem(&addresses))) {
             (Ok(Some(flaw)), _) | (_, Ok(Some(flaw))) => Self::Unfit(flaw),
             (Err(error), _) | (_, Err(error)) => Self::Unknown(error.to_string()),
             (Ok(None), Ok(None)) => Self::Fit,

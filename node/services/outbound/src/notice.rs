@@ -13,19 +13,19 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use delivery::undeliverable::Retention;
-use delivery::{Readers, Untold};
+use delivery::{NoticeRecipients, NotifyError};
 use directory::{Read, Unresolved};
-use mail_message::{Notice, NoticeAction, Reported};
+use mail_message::{Notice, NoticeAction, ReportedRecipient};
 use mail_model::{InternalDate, StatusCode};
 use mailstore::StoreError;
 use mailstore::command::SomeRecipients;
 use mailstore::front::OwnMessage;
 use mailstore::limits::QUEUED_MS;
 use mailstore::query::OutboundEntry;
-use mailstore::record::{LocalCopy, NoticesTo, OutboundRecipient, Progress};
+use mailstore::record::{DsnTarget, LocalCopy, OutboundRecipient, Progress};
 
-use super::errand::Errand;
-use super::post::Post;
+use super::errand::SendTask;
+use super::post::OutboundEnv;
 
 /// The kind of a DSN. Recipients of the same kind share one DSN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,7 +37,7 @@ enum Kind {
 
 /// Who gets a notice.
 struct Addressee {
-    readers: Readers,
+    readers: NoticeRecipients,
     /// As the To field has it; empty for the postmaster.
     name: String,
     /// Whether one DSN covers everything that the originator queued on one day. Otherwise unauthenticated clients could flood a
@@ -81,9 +81,9 @@ impl Kind {
     }
 }
 
-impl<P: Post> Errand<P> {
+impl<P: OutboundEnv> SendTask<P> {
     /// Sends the row's pending DSNs. Returns the numbers of those that need no retry.
-    pub(super) async fn tell(&self) -> Vec<u32> {
+    pub(super) async fn send_notices(&self) -> Vec<u32> {
         let _desk = self.office.desks.acquire().await;
         let recipients = self.entry.row.recipients.iter();
         let owed: BTreeSet<_> = recipients
@@ -91,7 +91,7 @@ impl<P: Post> Errand<P> {
             .collect();
         let mut told: BTreeSet<_> = owed.iter().map(|(number, _)| *number).collect();
         for (number, kind) in owed {
-            if let Err(error) = self.tell_one(Owed { number, kind }).await {
+            if let Err(error) = self.send_notice(Owed { number, kind }).await {
                 tracing::warn!(id = %self.entry.name.delivery, %error, "failed to queue the DSN, will retry");
                 told.remove(&number);
             }
@@ -99,7 +99,7 @@ impl<P: Post> Errand<P> {
         told.into_iter().collect()
     }
 
-    async fn tell_one(&self, owed: Owed) -> Result<(), Untold> {
+    async fn send_notice(&self, owed: Owed) -> Result<(), NotifyError> {
         let Owed { number, kind } = owed;
         let addressee = match self.entry.row.recipients.iter().any(|to| owed.reports(to)) {
             true => self.addressee(kind).await?,
@@ -135,7 +135,7 @@ impl<P: Post> Errand<P> {
     }
 
     /// Retains the message for these recipients, unless the policy disables retention. Returns whether it is retained.
-    async fn keep(&self, lost: Option<SomeRecipients>) -> Result<bool, Untold> {
+    async fn keep(&self, lost: Option<SomeRecipients>) -> Result<bool, NotifyError> {
         let Some(lost) = lost else { return Ok(false) };
         if Retention::of(&self.office.notifier.directory.policy(Read::Fresh).await?).days == 0 {
             return Ok(false);
@@ -146,18 +146,18 @@ impl<P: Post> Errand<P> {
         Ok(true)
     }
 
-    async fn addressee(&self, kind: Kind) -> Result<Option<Addressee>, Untold> {
+    async fn addressee(&self, kind: Kind) -> Result<Option<Addressee>, NotifyError> {
         let (notifier, to) = (&self.office.notifier, &self.entry.message.envelope.notices_to);
         let (sender, is_daily) = match to {
-            NoticesTo::Known(sender) => (sender, false),
-            NoticesTo::Unproven(sender) if kind == Kind::Failed => (sender, true),
-            NoticesTo::Unproven(_) | NoticesTo::Nobody => return Ok(None),
+            DsnTarget::Known(sender) => (sender, false),
+            DsnTarget::Unproven(sender) if kind == Kind::Failed => (sender, true),
+            DsnTarget::Unproven(_) | DsnTarget::Nobody => return Ok(None),
         };
         let (readers, name, is_daily) = match notifier.sender(to).await? {
             Some(readers) => (readers, sender.to_string(), is_daily),
             None if kind != Kind::Failed => return Ok(None),
             None => match notifier.postmaster().await {
-                Err(Untold::Unresolved(Unresolved::NoPostmaster)) => return Ok(None),
+                Err(NotifyError::Unresolved(Unresolved::NoPostmaster)) => return Ok(None),
                 readers => (readers?, String::new(), true),
             },
         };
@@ -229,9 +229,9 @@ impl<P: Post> Errand<P> {
     }
 }
 
-fn reported<'a>(to: &'a OutboundRecipient, address: &'a str) -> Reported<'a> {
+fn reported<'a>(to: &'a OutboundRecipient, address: &'a str) -> ReportedRecipient<'a> {
     let last = to.last.as_ref().filter(|_| to.progress != Progress::Bounced);
-    Reported {
+    ReportedRecipient {
         address,
         original: to.dsn.original.as_deref(),
         has_copy: to.copy() == Some(LocalCopy::InMailbox),

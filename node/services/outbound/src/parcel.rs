@@ -17,7 +17,7 @@ use tokio::time::Instant;
 pub(crate) use mailstore::command::Verdict;
 
 /// One row under a claim: one message for one domain.
-pub struct Parcel {
+pub struct ClaimedMessage {
     /// What all its recipients have after the `@`.
     pub host: Host,
     pub sender: ReversePath,

@@ -10,15 +10,15 @@ use replication::{GroupClient, Token};
 use tokio::sync::Mutex;
 
 use super::Fitness;
-use super::courier::Courier;
+use super::courier::SmtpClient;
 use super::limits::FIRST_CHECK_AWAITED;
-use super::parcel::{Attempt, NotTried, Parcel};
+use super::parcel::{Attempt, ClaimedMessage, NotTried};
 use super::roster::Roster;
 
 /// The environment of the outbound queue worker. Tests replace it.
-pub(super) trait Post: Send + Sync + 'static {
-    /// See [`Courier::send`].
-    fn send(&self, parcel: Parcel) -> impl Future<Output = Result<Vec<Attempt>, NotTried>> + Send;
+pub(super) trait OutboundEnv: Send + Sync + 'static {
+    /// See [`SmtpClient::send`].
+    fn send(&self, parcel: ClaimedMessage) -> impl Future<Output = Result<Vec<Attempt>, NotTried>> + Send;
 
     /// Whether this node can send to `host`.
     fn reaches(&self, host: &Host) -> bool;
@@ -31,17 +31,17 @@ pub(super) trait Post: Send + Sync + 'static {
 }
 
 /// The environment of a real node.
-pub(super) struct NodePost {
+pub(super) struct NodeOutboundEnv {
     local: Arc<NodeContext>,
     fitness: Fitness,
     directory: Directory,
-    courier: Courier,
+    courier: SmtpClient,
     /// The undrained nodes, cached with the directory position at which they were read, because the topology is large.
     undrained: Mutex<(Option<Token>, BTreeSet<NodeId>)>,
 }
 
-impl NodePost {
-    pub(super) fn new(local: Arc<NodeContext>, fitness: Fitness, directory: Directory, courier: Courier) -> Self {
+impl NodeOutboundEnv {
+    pub(super) fn new(local: Arc<NodeContext>, fitness: Fitness, directory: Directory, courier: SmtpClient) -> Self {
         Self {
             local,
             fitness,
@@ -68,8 +68,8 @@ impl NodePost {
     }
 }
 
-impl Post for NodePost {
-    async fn send(&self, parcel: Parcel) -> Result<Vec<Attempt>, NotTried> {
+impl OutboundEnv for NodeOutboundEnv {
+    async fn send(&self, parcel: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
         self.courier.send(parcel).await
     }
 

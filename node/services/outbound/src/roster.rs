@@ -21,7 +21,7 @@ pub(super) struct Roster {
 
 /// The next claim of this node in a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Turn {
+pub(super) struct NextClaim {
     pub(super) lane: Lane,
     /// Whether the lane is meant for another node.
     pub(super) stands_in: bool,
@@ -31,12 +31,12 @@ pub(super) struct Turn {
 
 impl Roster {
     /// `None` if nothing waits.
-    pub(super) fn next_turn(&self, queue: &OutboundSummary) -> Option<Turn> {
+    pub(super) fn next_turn(&self, queue: &OutboundSummary) -> Option<NextClaim> {
         let turns = queue.lanes.iter().map(|lane| self.turn(lane));
         turns.min_by_key(|turn| turn.due_ms)
     }
 
-    fn turn(&self, summary: &LaneSummary) -> Turn {
+    fn turn(&self, summary: &LaneSummary) -> NextClaim {
         let (lane, first_ms) = (summary.lane, summary.first_ms);
         let stalled_ms = first_ms.max(summary.served_ms).saturating_add(STALLED_AFTER_MS);
         let (stands_in, due_ms) = match lane {
@@ -52,7 +52,7 @@ impl Roster {
         } else {
             DRAINED_WAITS_MS
         };
-        Turn {
+        NextClaim {
             lane,
             stands_in,
             due_ms: due_ms.saturating_add(waits_ms),

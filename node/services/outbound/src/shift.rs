@@ -1,5 +1,5 @@
 //! This node's runner for the outbound queue of one group. Three loops run concurrently: one claims, one renews, one settles.
-//! Each claimed row runs as a separate [`Errand`].
+//! Each claimed row runs as a separate [`SendTask`].
 //!
 //! Invariants
 //! - Each loop has at most one entry in flight. Work that arrives meanwhile is batched into the next entry.
@@ -21,34 +21,34 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use super::claims::{Claims, Held};
-use super::dispatcher::Office;
-use super::errand::Errand;
+use super::claims::{ClaimGuard, Claims};
+use super::dispatcher::OutboundContext;
+use super::errand::SendTask;
 use super::limits::{
     ASKED_AGAIN_AFTER, GATHER_FOR, RECIPIENTS_PER_CLAIM, RENEW_EVERY, REPLIES_END_WITHIN, SETTLED_FIRST_FOR, SLEEP_MAX,
 };
-use super::post::Post;
-use super::roster::{Roster, Turn};
+use super::post::OutboundEnv;
+use super::roster::{NextClaim, Roster};
 
 /// The result of a claim.
-type Outcome = (Settlement, Held);
+type Outcome = (Settlement, ClaimGuard);
 
 /// Claims, renews and settles the rows of one group's outbound queue.
-pub(super) struct Shift<P> {
-    office: Arc<Office<P>>,
+pub(super) struct QueueRunner<P> {
+    office: Arc<OutboundContext<P>>,
     queue: OutboundQueue,
     claims: Claims,
     has_claimed: AtomicBool,
 }
 
 /// The running send tasks, and the channel for their outcomes. The shared semaphore limits both.
-struct Errands {
+struct SendTasks {
     tasks: JoinSet<()>,
     outcomes: mpsc::UnboundedSender<Outcome>,
 }
 
-impl<P: Post> Shift<P> {
-    pub(super) fn new(office: Arc<Office<P>>, queue: OutboundQueue) -> Self {
+impl<P: OutboundEnv> QueueRunner<P> {
+    pub(super) fn new(office: Arc<OutboundContext<P>>, queue: OutboundQueue) -> Self {
         Self {
             office,
             queue,
@@ -62,7 +62,7 @@ impl<P: Post> Shift<P> {
         let (outcomes, to_settle) = mpsc::unbounded_channel();
         let working = async {
             let tasks = JoinSet::new();
-            let mut errands = Errands { tasks, outcomes };
+            let mut errands = SendTasks { tasks, outcomes };
             tokio::select! {
                 biased;
                 () = self.office.stopped() => {}
@@ -77,20 +77,20 @@ impl<P: Post> Shift<P> {
         tokio::join!(working, self.keep_settling(to_settle));
         let own = roster.borrow().own;
         if self.has_claimed.load(Ordering::Relaxed)
-            && let Err(error) = self.queue.give_back(own).await
+            && let Err(error) = self.queue.release_claims(own).await
         {
             self.note(&error, "failed to release the claims, they will expire");
         }
     }
 
-    async fn keep_claiming(&self, roster: &mut watch::Receiver<Roster>, errands: &mut Errands) {
-        let mut feed = self.insist(|| self.begin(roster)).await;
+    async fn keep_claiming(&self, roster: &mut watch::Receiver<Roster>, errands: &mut SendTasks) {
+        let mut feed = self.retry_forever(|| self.begin(roster)).await;
         loop {
             if let Err(error) = self.take_turn(roster, &mut feed, errands).await {
                 self.note(&error, "failed to claim, waiting for the group");
-                self.insist(|| self.queue.catch_up()).await;
+                self.retry_forever(|| self.queue.catch_up()).await;
                 sleep(SETTLED_FIRST_FOR).await;
-                feed = self.insist(|| self.queue.follow()).await;
+                feed = self.retry_forever(|| self.queue.follow()).await;
             }
         }
     }
@@ -99,7 +99,7 @@ impl<P: Post> Shift<P> {
     async fn begin(&self, roster: &watch::Receiver<Roster>) -> Result<OutboundFeed, StoreError> {
         let (feed, own) = (self.queue.follow().await?, roster.borrow().own);
         if feed.summary().lane(Lane::ClaimedBy(own)).is_some() {
-            self.queue.give_back(own).await?;
+            self.queue.release_claims(own).await?;
         }
         Ok(feed)
     }
@@ -109,7 +109,7 @@ impl<P: Post> Shift<P> {
         &self,
         roster: &mut watch::Receiver<Roster>,
         feed: &mut OutboundFeed,
-        errands: &mut Errands,
+        errands: &mut SendTasks,
     ) -> Result<(), StoreError> {
         if feed.changed().now_or_never() == Some(false) {
             self.queue.refresh(feed).await?;
@@ -130,7 +130,7 @@ impl<P: Post> Shift<P> {
     }
 
     /// Returns this node's next claim, and the time until it is due.
-    fn next_turn(&self, roster: &Roster, feed: &OutboundFeed) -> Option<(Turn, Duration)> {
+    fn next_turn(&self, roster: &Roster, feed: &OutboundFeed) -> Option<(NextClaim, Duration)> {
         let turn = roster.next_turn(feed.summary())?;
         // A new message is due at once, also where the clock is behind the leader's.
         let now_ms = self.office.post.now_ms().max(feed.summary().changed_ms);
@@ -140,9 +140,9 @@ impl<P: Post> Shift<P> {
     async fn claim(
         &self,
         roster: &Roster,
-        turn: Turn,
+        turn: NextClaim,
         feed: &mut OutboundFeed,
-        errands: &mut Errands,
+        errands: &mut SendTasks,
     ) -> Result<(), StoreError> {
         let places = self
             .office
@@ -168,7 +168,7 @@ impl<P: Post> Shift<P> {
                 asked_at,
                 places.split(entry.row.recipients.len()),
             );
-            let errand = Errand {
+            let errand = SendTask {
                 office: self.office.clone(),
                 queue: self.queue.clone(),
                 own: roster.own,
@@ -227,7 +227,7 @@ impl<P: Post> Shift<P> {
             waiting.extend(std::iter::from_fn(|| outcomes.try_recv().ok()));
             let (batch, _held): (Vec<_>, Vec<_>) = waiting.drain(..fitting(&waiting)).unzip();
             let asked_at = Instant::now();
-            self.insist(|| self.queue.settle(batch.clone())).await;
+            self.retry_forever(|| self.queue.settle(batch.clone())).await;
             if waiting.is_empty() {
                 sleep_until(asked_at + GATHER_FOR).await;
             }
@@ -235,7 +235,7 @@ impl<P: Post> Shift<P> {
     }
 
     /// Retries until the group answers.
-    async fn insist<T, F: Future<Output = Result<T, StoreError>>>(&self, ask: impl Fn() -> F) -> T {
+    async fn retry_forever<T, F: Future<Output = Result<T, StoreError>>>(&self, ask: impl Fn() -> F) -> T {
         loop {
             match ask().await {
                 Ok(answer) => return answer,

@@ -2,7 +2,7 @@
 
 use auth::{LoginError, Pass};
 use mail_model::PlainCredentials;
-use mail_session::login::{Admitted, Applicant};
+use mail_session::login::{Admitted, LoginClient};
 use mail_session::sasl::Outcome;
 use mailstore::{Rejection, StoreError};
 use pop3_wire::{Machine, Maildrop, Refusal, SaslStep};
@@ -11,8 +11,8 @@ use super::lock::LockedMaildrop;
 use super::session::{End, Session};
 
 impl Session {
-    fn applicant(&self) -> Applicant<'_> {
-        Applicant {
+    fn applicant(&self) -> LoginClient<'_> {
+        LoginClient {
             context: &self.context.session,
             protocol: "pop3",
             connection: &self.pump.channel.connection,

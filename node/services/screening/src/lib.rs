@@ -43,8 +43,8 @@ pub use self::finding::{Action, Finding, Ground, Scope, field};
 use self::learning::Moves;
 use self::lists::Lists;
 use self::senders::{BlockListProbe, Identity, Senders};
-pub use self::senders::{Forgeries, Pending};
-pub use self::verdict::{Fate, JUNK_FIELD, Verdict, verdicts};
+pub use self::senders::{ForgedResultsFilter, Pending};
+pub use self::verdict::{Disposition, JUNK_FIELD, Verdict, verdicts};
 
 /// What is known of a message besides its octets.
 #[derive(Clone, Debug)]
@@ -189,7 +189,7 @@ impl Screening {
     }
 
     /// Returns the filter that removes forged Authentication-Results with our name. `None` if we write no results.
-    pub fn forgeries(&self) -> Option<Forgeries> {
+    pub fn forgeries(&self) -> Option<ForgedResultsFilter> {
         self.0.senders.as_ref().map(Senders::forgeries)
     }
 

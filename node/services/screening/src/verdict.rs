@@ -18,7 +18,7 @@ pub const JUNK_FIELD: &str = "X-Spam-Flag: YES\r\n";
 /// The screening result for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    pub fate: Fate,
+    pub fate: Disposition,
     /// Whole header lines for this recipient, at most [`FIELDS_BYTES_MAX`].
     pub fields: String,
     /// The fate, and all that was found for this recipient, in one line. The step that has decided comes first.
@@ -29,14 +29,14 @@ pub struct Verdict {
 
 /// Where a message goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum Disposition {
     Inbox,
     Junk,
     Deferred,
     Refused(Ground),
 }
 
-impl Fate {
+impl Disposition {
     /// As metrics and the delivery log have it.
     pub fn name(self) -> &'static str {
         match self {
@@ -53,7 +53,11 @@ pub fn verdicts(findings: &[Finding], recipients: Range<usize>) -> Vec<Verdict> 
     let is_refused = |at| counting(findings, at).any(|finding| finding.action == Action::Refuse);
     let may_refuse = recipients.clone().all(is_refused);
     let mut all = Vec::from_iter(recipients.map(|at| verdict(findings, at, may_refuse)));
-    if let Some(deferred) = all.iter().find(|verdict| verdict.fate == Fate::Deferred).cloned() {
+    if let Some(deferred) = all
+        .iter()
+        .find(|verdict| verdict.fate == Disposition::Deferred)
+        .cloned()
+    {
         all.fill(deferred);
     }
     all
@@ -80,16 +84,16 @@ fn verdict(findings: &[Finding], recipient: usize, may_refuse: bool) -> Verdict 
     };
     let decisive =
         counting(findings, recipient).max_by_key(|finding| (action(finding), finding.ground == Ground::Virus));
-    let fate = decisive.map_or(Fate::Inbox, |finding| match action(finding) {
-        Action::Allow | Action::Pass => Fate::Inbox,
-        Action::Junk => Fate::Junk,
-        Action::Defer => Fate::Deferred,
-        Action::Refuse => Fate::Refused(finding.ground),
+    let fate = decisive.map_or(Disposition::Inbox, |finding| match action(finding) {
+        Action::Allow | Action::Pass => Disposition::Inbox,
+        Action::Junk => Disposition::Junk,
+        Action::Defer => Disposition::Deferred,
+        Action::Refuse => Disposition::Refused(finding.ground),
     });
     let said = |finding: &Finding| format!("{}: {}", finding.step, finding.reason);
     let reason = decisive.map(said);
     let mut fields = String::new();
-    if fate == Fate::Junk {
+    if fate == Disposition::Junk {
         fields += JUNK_FIELD;
     }
     if let Some(reason) = &reason {

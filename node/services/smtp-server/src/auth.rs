@@ -1,15 +1,15 @@
 //! AUTH (RFC 4954).
 
 use auth::LoginError;
-use mail_session::login::{Admitted, Applicant};
+use mail_session::login::{Admitted, LoginClient};
 use mail_session::sasl::Outcome;
 use smtp_wire::{Machine, SaslStep, replies};
 
 use super::session::{End, Session};
 
 impl Session {
-    fn applicant(&self) -> Applicant<'_> {
-        Applicant {
+    fn applicant(&self) -> LoginClient<'_> {
+        LoginClient {
             context: &self.context.session,
             protocol: "smtp",
             connection: &self.pump.channel.connection,

@@ -81,14 +81,14 @@ impl Session {
         self.offer_mechanisms();
         self.offer_dsn().await;
         while let Ok(event) = self.pump.next().await {
-            self.close_heard();
+            self.close_seen_deliveries();
             if self.take(event).await.is_err() {
                 break;
             }
             self.pump.due = self.charge.deadline();
         }
         // The client's last input may have caused no event.
-        self.close_heard();
+        self.close_seen_deliveries();
         self.reset();
         if self.has_left_after_reply().await {
             self.unheard.drain(..).for_each(OpenDeliveries::close);
@@ -156,7 +156,7 @@ impl Session {
     }
 
     /// Once the client continues after our `250`, an identical message counts as a new one (DESIGN M14).
-    fn close_heard(&mut self) {
+    fn close_seen_deliveries(&mut self) {
         if !self.pump.machine.is_final_reply_unseen() {
             self.unheard.drain(..).for_each(OpenDeliveries::close);
         }

@@ -32,7 +32,7 @@ use crate::WebContext;
 
 /// The state of the page's handlers.
 #[derive(Clone)]
-struct Desk {
+struct AccountPageState {
     context: Arc<WebContext>,
     refuses_weak: bool,
 }
@@ -40,7 +40,7 @@ struct Desk {
 /// `refuses_weak` is `refuse_weak_passwords` of the cluster file.
 pub(super) fn routes<S>(context: Arc<WebContext>, refuses_weak: bool) -> Router<S> {
     let routes = Router::new().route("/account", get(sign_in).post(submit));
-    routes.with_state(Desk { context, refuses_weak })
+    routes.with_state(AccountPageState { context, refuses_weak })
 }
 
 /// The fields of all forms.
@@ -116,7 +116,7 @@ impl IntoResponse for Page {
     }
 }
 
-async fn sign_in(State(desk): State<Desk>) -> Page {
+async fn sign_in(State(desk): State<AccountPageState>) -> Page {
     desk.page(String::new(), None, None)
 }
 
@@ -134,7 +134,7 @@ fn is_from_another_site(headers: &HeaderMap, uri: &Uri) -> bool {
 }
 
 async fn submit(
-    State(desk): State<Desk>,
+    State(desk): State<AccountPageState>,
     Extension(Visitor(client)): Extension<Visitor>,
     uri: Uri,
     headers: HeaderMap,
@@ -176,7 +176,7 @@ async fn submit(
     tokio::spawn(owner.serve(fields)).await.map_err(failed)
 }
 
-impl Desk {
+impl AccountPageState {
     async fn check(
         &self,
         name: &str,

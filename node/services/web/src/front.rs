@@ -21,7 +21,7 @@ use replication::GroupClient;
 use tokio::time::Instant;
 
 use super::authority::Authority;
-use super::history::{self, Happening};
+use super::history::{self, HistoryItem};
 use super::limits::{ANNOUNCEMENT_ON_TOP_FOR, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE, HISTORY_EVENTS_MAX};
 use super::settings::Server;
 use super::{Refusal, Site, Time, rendered};
@@ -33,7 +33,7 @@ pub(super) struct Measured {
     mailboxes: Mailboxes,
     /// As the other nodes reach them.
     filters: Vec<FilterRow>,
-    history: Result<Vec<Happening>, Unavailable>,
+    history: Result<Vec<HistoryItem>, Unavailable>,
 }
 
 /// How many mailboxes this node can open.

@@ -15,7 +15,7 @@ use node_base::events::EventKind;
 use super::limits::{HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN};
 
 /// One history item.
-pub(super) struct Happening {
+pub(super) struct HistoryItem {
     /// When it began, in milliseconds since 1970.
     pub(super) time_ms: u64,
     pub(super) text: String,
@@ -44,14 +44,14 @@ struct Episode {
 struct Episodes(Vec<Episode>);
 
 /// Summarizes `events` for the users of a cluster with this many nodes, oldest first.
-pub(super) fn of(mut events: Vec<Event>, nodes: usize, name_of: impl Fn(NodeId) -> String) -> Vec<Happening> {
+pub(super) fn of(mut events: Vec<Event>, nodes: usize, name_of: impl Fn(NodeId) -> String) -> Vec<HistoryItem> {
     events.sort_by_key(|event| event.time_ms);
     let mut episodes = Episodes::default();
     events.iter().for_each(|event| episodes.note(event, nodes));
     episodes.0.retain(|episode| episode.only_said_by.is_none());
     let newest = &episodes.0[episodes.0.len().saturating_sub(HISTORY_ITEMS_MAX)..];
     let name_of = |node| name_of(node).trim_start_matches("former:").to_owned();
-    let happening = |episode: &Episode| Happening {
+    let happening = |episode: &Episode| HistoryItem {
         time_ms: episode.began_ms,
         text: episode.text(name_of),
     };

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
 use crate::admin_client::shown_at;
-use crate::command::ca::Kept;
+use crate::command::ca::AuthorityData;
 use crate::found::Lost;
 use crate::limits::CONNECT_WITHIN;
 
@@ -56,7 +56,7 @@ pub(super) fn ensure_own_shelves(node: &NodeConfig, inventory: &Inventory) -> an
 }
 
 /// Fails if the node authenticates on its admin port. This needs no administrator certificate, which a new machine lacks.
-pub(super) async fn ensure_silent(node: &NodeConfig, id: NodeId, kept: &Kept) -> anyhow::Result<()> {
+pub(super) async fn ensure_silent(node: &NodeConfig, id: NodeId, kept: &AuthorityData) -> anyhow::Result<()> {
     let Some(at) = node.listeners.get(&Listener::Admin) else {
         return Ok(());
     };

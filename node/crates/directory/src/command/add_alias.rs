@@ -7,8 +7,8 @@ use replication::{AppliedAt, StateTxn};
 use super::{ChangeReply, ensure_free, ensure_mail_out, ensure_own_domain, founded};
 use crate::key;
 use crate::limits::ALIAS_TARGETS_MAX;
-use crate::naming::{self, Namer};
-use crate::query::{self, Reach};
+use crate::naming::{self, Referrer};
+use crate::query::{self, Reachability};
 use crate::record::{Alias, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -52,7 +52,7 @@ impl AddAlias {
                 return Err(Rejection::too_many("targets of an alias", ALIAS_TARGETS_MAX).into());
             }
         }
-        naming::rename(txn, &Namer::Alias(&self.address), &before, &targets);
+        naming::rename(txn, &Referrer::Alias(&self.address), &before, &targets);
         rows::write(txn, key::alias(&self.address), &Alias { targets });
         Ok(ChangeReply::Done)
     }
@@ -68,9 +68,9 @@ impl AddAlias {
         }
         let target = naming::settle_member(txn, target)?;
         match query::reach(txn, &target, &Target::Address(self.address.clone()))? {
-            Reach::Apart => Ok(target),
-            Reach::LeadsThere => Err(Rejection::Loop { address, target: what }.into()),
-            Reach::TooFar { what, limit } => Err(Rejection::too_many(what, limit).into()),
+            Reachability::Apart => Ok(target),
+            Reachability::LeadsThere => Err(Rejection::Loop { address, target: what }.into()),
+            Reachability::TooFar { what, limit } => Err(Rejection::too_many(what, limit).into()),
         }
     }
 }

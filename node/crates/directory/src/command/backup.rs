@@ -83,12 +83,12 @@ pub struct ReportBackup {
     pub node: NodeId,
     /// Unknown groups are ignored.
     #[n(2)]
-    pub groups: Vec<(GroupId, BackupNews)>,
+    pub groups: Vec<(GroupId, BackupProgress)>,
 }
 
 /// One node's backup progress for one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
-pub struct BackupNews {
+pub struct BackupProgress {
     /// The end of its latest durable segment.
     #[n(0)]
     pub archived: Option<LogPosition>,
@@ -304,7 +304,7 @@ mod tests {
         replica
     }
 
-    fn report(replica: &Replica, node: u8, news: BackupNews) -> ReportBackup {
+    fn report(replica: &Replica, node: u8, news: BackupProgress) -> ReportBackup {
         ReportBackup {
             epoch_ms: state(replica).backup.epoch_ms,
             node: NodeId([node; 16]),
@@ -312,7 +312,7 @@ mod tests {
         }
     }
 
-    fn files(archived: u64, base: Option<u64>) -> BackupNews {
+    fn files(archived: u64, base: Option<u64>) -> BackupProgress {
         let base = base.map(|index| BackupBase {
             position: at(index),
             level: Level::BACKUP,
@@ -320,10 +320,10 @@ mod tests {
             began_ms: 0,
             added_bytes: 0,
         });
-        BackupNews {
+        BackupProgress {
             archived: Some(at(archived)),
             base,
-            ..BackupNews::default()
+            ..BackupProgress::default()
         }
     }
 
@@ -376,9 +376,9 @@ mod tests {
     #[test]
     fn a_node_takes_back_only_its_own_error_and_any_other_entry_parts_the_reports() {
         let mut replica = with_place();
-        let failed = BackupNews {
+        let failed = BackupProgress {
             error: Some((0, "é".repeat(BACKUP_ERROR_BYTES_MAX))),
-            ..BackupNews::default()
+            ..BackupProgress::default()
         };
         replica.done(report(&replica, 1, failed));
         replica.done(report(&replica, 2, files(5, None)));
@@ -386,7 +386,7 @@ mod tests {
         let ReportEntries { first, last } = state(&replica).reports;
         assert_eq!(first.0 + 1, last.0);
         replica.domain("a.org");
-        replica.done(report(&replica, 1, BackupNews::default()));
+        replica.done(report(&replica, 1, BackupProgress::default()));
         assert_eq!(row(&replica).error, None);
         assert_eq!(state(&replica).reports.first.0, last.0 + 2);
     }

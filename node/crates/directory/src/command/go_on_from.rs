@@ -35,7 +35,7 @@ impl GoOnFrom {
             record.retired = true;
             rows::write(txn, key::replica(replica), &record);
         }
-        keep_removed_anew(txn, at)?;
+        restart_retention(txn, at)?;
         let skip = |number: u64| number.saturating_add(NUMBERS_SKIPPED.into());
         let before_ms = cluster.recovered_ms.unwrap_or(0);
         let renewed = Cluster {
@@ -52,7 +52,7 @@ impl GoOnFrom {
 }
 
 /// Restarts the retention period of every removed account, because the entry that restored one may have been lost.
-pub(super) fn keep_removed_anew(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<(), Refused> {
+pub(super) fn restart_retention(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<(), Refused> {
     for (row, mut removed) in rows::list::<RemovedAccount>(txn, &KeyRange::prefix(key::REMOVED), usize::MAX)? {
         removed.removed_ms = at.log_time_ms;
         rows::write(txn, row, &removed);

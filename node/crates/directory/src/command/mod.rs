@@ -64,7 +64,7 @@ pub use advance_replica::AdvanceReplica;
 pub use announce::Announce;
 pub use announcements::{AddAnnouncement, WithdrawAnnouncement};
 pub use backup::{
-    BackupNews, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
+    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
 };
 pub use change_seats::ChangeSeats;
 pub use disable_account::DisableAccount;

@@ -6,8 +6,8 @@ use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, ensure_mail_out, existing};
 use crate::limits::FORWARDING_TARGETS_MAX;
-use crate::naming::{self, Namer};
-use crate::query::{self, Reach};
+use crate::naming::{self, Referrer};
+use crate::query::{self, Reachability};
 use crate::record::{Allowance, Outward, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
@@ -38,7 +38,12 @@ impl SetForwarding {
             self.settle(txn, target)?.add_to(&mut targets);
         }
         let mut outward = rows::outward(txn, self.account)?;
-        naming::rename(txn, &Namer::Forwarding(self.account), &outward.forwarded_to, &targets);
+        naming::rename(
+            txn,
+            &Referrer::Forwarding(self.account),
+            &outward.forwarded_to,
+            &targets,
+        );
         outward.keeps_copy = self.keeps_copy && !targets.is_empty();
         outward.forwarded_to = targets;
         store(txn, self.account, &outward);
@@ -49,9 +54,9 @@ impl SetForwarding {
     fn settle(&self, txn: &StateTxn<'_>, named: &Target) -> Result<Target, Refused> {
         let target = naming::settle_member(txn, named)?;
         match query::reach(txn, &target, &Target::Account(self.account))? {
-            Reach::Apart => Ok(target),
-            Reach::LeadsThere => Err(Rejection::ForwardedBack { target }.into()),
-            Reach::TooFar { what, limit } => Err(Rejection::too_many(what, limit).into()),
+            Reachability::Apart => Ok(target),
+            Reachability::LeadsThere => Err(Rejection::ForwardedBack { target }.into()),
+            Reachability::TooFar { what, limit } => Err(Rejection::too_many(what, limit).into()),
         }
     }
 }
@@ -82,7 +87,7 @@ impl SetAllowance {
 pub(super) fn forget(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), Refused> {
     let outward = rows::outward(txn, account)?;
     if outward != Outward::default() {
-        naming::rename(txn, &Namer::Forwarding(account), &outward.forwarded_to, &[]);
+        naming::rename(txn, &Referrer::Forwarding(account), &outward.forwarded_to, &[]);
         txn.delete(key::outward(account));
     }
     Ok(())

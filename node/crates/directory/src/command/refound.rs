@@ -9,7 +9,7 @@ use mail_model::{AccountId, GroupId, Level};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, ShelfError, StateTxn};
 
-use super::go_on_from::keep_removed_anew;
+use super::go_on_from::restart_retention;
 use super::{ChangeReply, Found, founded};
 use crate::limits::NUMBERS_SKIPPED;
 use crate::record::{Cluster, Group, Orders};
@@ -72,7 +72,7 @@ impl Refound {
             (orders.order, orders.steps) = (None, orders.steps + 1);
             rows::write(txn, key::ORDERS.to_vec(), &orders);
         }
-        keep_removed_anew(txn, at)?;
+        restart_retention(txn, at)?;
         self.found.write_machines(txn);
         let renewed = Cluster {
             id: self.found.cluster,

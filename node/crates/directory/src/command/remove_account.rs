@@ -24,9 +24,9 @@ pub struct RemoveAccount {
 impl RemoveAccount {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
         let record = existing(txn, self.account)?;
-        naming::ensure_unnamed(txn, &Target::Account(self.account))?;
+        naming::ensure_unreferenced(txn, &Target::Account(self.account))?;
         for address in &record.addresses {
-            naming::ensure_unnamed(txn, &Target::Address(address.clone()))?;
+            naming::ensure_unreferenced(txn, &Target::Address(address.clone()))?;
         }
         if let Some(mut group) = rows::group(txn, record.group)? {
             group.accounts = group.accounts.saturating_sub(1);

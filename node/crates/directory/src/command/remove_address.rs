@@ -33,7 +33,7 @@ impl RemoveAddress {
         if record.addresses.len() == 1 {
             return Err(Rejection::LastAddress { account, address }.into());
         }
-        naming::ensure_unnamed(txn, &Target::Address(address))?;
+        naming::ensure_unreferenced(txn, &Target::Address(address))?;
         record.addresses.retain(|own| *own != self.address);
         txn.delete(key::address(&self.address));
         rows::write(txn, key::account(account), &record);

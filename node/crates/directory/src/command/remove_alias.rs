@@ -6,7 +6,7 @@ use replication::StateTxn;
 
 use super::{ChangeReply, founded};
 use crate::key;
-use crate::naming::{self, Namer};
+use crate::naming::{self, Referrer};
 use crate::record::{Alias, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::rows::{self, Rows};
@@ -47,13 +47,13 @@ impl RemoveAlias {
             targets.clear();
         }
         if targets.is_empty() {
-            naming::ensure_unnamed(txn, &Target::Address(address))?;
+            naming::ensure_unreferenced(txn, &Target::Address(address))?;
             txn.delete(key::alias(&self.address));
         } else {
             let targets = targets.clone();
             rows::write(txn, key::alias(&self.address), &Alias { targets });
         }
-        naming::rename(txn, &Namer::Alias(&self.address), &before, &targets);
+        naming::rename(txn, &Referrer::Alias(&self.address), &before, &targets);
         Ok(ChangeReply::Done)
     }
 }

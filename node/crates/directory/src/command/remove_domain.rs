@@ -7,7 +7,7 @@ use replication::StateTxn;
 
 use super::{ChangeReply, ensure_own_domain, founded};
 use crate::key;
-use crate::naming::{self, Namer};
+use crate::naming::{self, Referrer};
 use crate::record::{self, DomainKind, Policy};
 use crate::rejection::{Refused, Rejection};
 use crate::rows::{self, Rows};
@@ -32,7 +32,7 @@ impl RemoveDomain {
             ..
         }) = record.map(|record| record.kind)
         {
-            naming::rename(txn, &Namer::CatchAll(&self.domain), &[target], &[]);
+            naming::rename(txn, &Referrer::CatchAll(&self.domain), &[target], &[]);
         }
         txn.delete(key::domain(&self.domain));
         if policy.default_domain.as_ref() == Some(&self.domain) {

@@ -6,7 +6,7 @@ use replication::StateTxn;
 
 use super::{ChangeReply, ensure_own_domain, founded};
 use crate::key;
-use crate::naming::{self, Namer};
+use crate::naming::{self, Referrer};
 use crate::record::{DomainKind, DomainRecord, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -38,7 +38,7 @@ impl SetCatchAll {
         };
         naming::rename(
             txn,
-            &Namer::CatchAll(&self.domain),
+            &Referrer::CatchAll(&self.domain),
             catch_all.as_slice(),
             target.as_slice(),
         );

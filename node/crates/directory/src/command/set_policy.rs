@@ -7,7 +7,7 @@ use replication::{AppliedAt, StateTxn};
 use super::{ChangeReply, ensure_account_rules, ensure_own_domain, ensure_policy_text, founded};
 use crate::key;
 use crate::limits::{PAGE_ROWS_MAX, SEND_AS_HOSTS_MAX};
-use crate::naming::{self, Namer};
+use crate::naming::{self, Referrer};
 use crate::record::{DomainKind, DomainRecord, Policy, Target};
 use crate::rejection::{Refused, Rejection};
 use crate::rows;
@@ -101,7 +101,7 @@ impl SetPolicy {
         }
         naming::rename(
             txn,
-            &Namer::Postmaster,
+            &Referrer::Postmaster,
             before.postmaster.as_slice(),
             policy.postmaster.as_slice(),
         );

@@ -29,7 +29,7 @@ pub use lists::{ListRules, WhichLists};
 pub use login::LoginRecord;
 pub(super) use login::LoginReply;
 pub use resolve::{Forward, Recipient, Route};
-pub(super) use resolve::{Reach, Resolution, reach};
+pub(super) use resolve::{Reachability, Resolution, reach};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 

@@ -440,7 +440,7 @@ impl Walk {
 }
 
 /// The result of checking a new target of an alias or a forwarding for loops and limits.
-pub(crate) enum Reach {
+pub(crate) enum Reachability {
     /// The target does not lead back to it.
     Apart,
     /// The target leads back to it.
@@ -455,7 +455,7 @@ pub(crate) enum Reach {
 }
 
 /// Checks whether `from`, a target of the alias or account `namer`, leads back to `namer`.
-pub(crate) fn reach(rows: &dyn Rows, from: &Target, namer: &Target) -> Result<Reach, ShelfError> {
+pub(crate) fn reach(rows: &dyn Rows, from: &Target, namer: &Target) -> Result<Reachability, ShelfError> {
     let mut walk = Walk::from(from);
     for (_, depth) in &mut walk.ahead {
         *depth = 1;
@@ -464,15 +464,15 @@ pub(crate) fn reach(rows: &dyn Rows, from: &Target, namer: &Target) -> Result<Re
         walk.forward(rows, account)?;
     }
     if walk.seen.contains(namer) || matches!(namer, Target::Account(id) if walk.accounts.contains(id)) {
-        return Ok(Reach::LeadsThere);
+        return Ok(Reachability::LeadsThere);
     }
     Ok(match walk.too_far {
-        Some((what, limit)) => Reach::TooFar { what, limit },
-        None if walk.accounts.len() > EXPANSION_RECIPIENTS_MAX => Reach::TooFar {
+        Some((what, limit)) => Reachability::TooFar { what, limit },
+        None if walk.accounts.len() > EXPANSION_RECIPIENTS_MAX => Reachability::TooFar {
             what: "accounts behind an alias",
             limit: EXPANSION_RECIPIENTS_MAX,
         },
-        None => Reach::Apart,
+        None => Reachability::Apart,
     })
 }
 

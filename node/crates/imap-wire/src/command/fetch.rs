@@ -113,7 +113,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Fetch
         window: None,
     };
     if cursor.has_more() {
-        cursor.filled_list(|cursor| read_modifier(cursor, &mut fetch))?;
+        cursor.nonempty_list(|cursor| read_modifier(cursor, &mut fetch))?;
     }
     if fetch.vanished && fetch.changed_since.is_none() {
         return Err(Refusal::bad("VANISHED needs CHANGEDSINCE"));
@@ -209,7 +209,7 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
 /// A list after PREVIEW may belong to the command's modifiers instead, so this looks ahead.
 fn read_preview(cursor: &mut Cursor<'_>) -> FetchItem {
     let mut ahead = cursor.clone();
-    if ahead.has_more() && ahead.filled_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
+    if ahead.has_more() && ahead.nonempty_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
         *cursor = ahead;
     }
     FetchItem::Preview

@@ -39,7 +39,7 @@ pub struct ListOptions {
     /// RECURSIVEMATCH: also list the ancestors of subscribed names. Requires `only_subscribed`.
     pub recursive: bool,
     /// Subscribed names get `\Subscribed`.
-    pub tells_subscribed: bool,
+    pub marks_subscribed: bool,
     /// Each mailbox gets a STATUS with these items, if there are any.
     pub status: Vec<StatusItem>,
     /// Each mailbox gets a METADATA with these entries, if there are any.
@@ -60,7 +60,7 @@ pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
     let mut patterns = Vec::new();
     if cursor.peek() == Some(b'(') {
         is_extended = true;
-        cursor.filled_list(|cursor| read_pattern(cursor, &reference, &mut patterns))?;
+        cursor.nonempty_list(|cursor| read_pattern(cursor, &reference, &mut patterns))?;
     } else {
         read_pattern(cursor, &reference, &mut patterns)?;
     }
@@ -95,7 +95,7 @@ fn plain_target(patterns: Vec<ListPattern>) -> ListTarget {
 fn read_selection(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> {
     let start = cursor.clone();
     match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
-        "SUBSCRIBED" => (options.only_subscribed, options.tells_subscribed) = (true, true),
+        "SUBSCRIBED" => (options.only_subscribed, options.marks_subscribed) = (true, true),
         "RECURSIVEMATCH" => options.recursive = true,
         "SPECIAL-USE" => options.only_special = true,
         "REMOTE" => {}
@@ -107,7 +107,7 @@ fn read_selection(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<(
 fn read_return(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> {
     let start = cursor.clone();
     match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
-        "SUBSCRIBED" => options.tells_subscribed = true,
+        "SUBSCRIBED" => options.marks_subscribed = true,
         "STATUS" => options.status = cursor.space().and_then(|()| read_items(cursor))?,
         "METADATA" => options.metadata = cursor.space().and_then(|()| read_names(cursor))?,
         "CHILDREN" | "SPECIAL-USE" => {}

@@ -64,7 +64,7 @@ pub(super) fn read_get(cursor: &mut Cursor<'_>) -> Parse<GetMetadata> {
 pub(super) fn read_set(cursor: &mut Cursor<'_>) -> Parse<SetMetadata> {
     let mailbox = read_owner(cursor)?;
     let mut entries = BTreeMap::new();
-    cursor.filled_list(|cursor| {
+    cursor.nonempty_list(|cursor| {
         let name = read_name(cursor)?;
         if name.is_scope() {
             return Err(Refusal::bad("only entries below /private and /shared have values"));
@@ -102,7 +102,7 @@ fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()
     if ahead.open().is_err() || !ahead.peek().is_some_and(|byte| byte.is_ascii_alphabetic()) {
         return Ok(());
     }
-    cursor.filled_list(|cursor| {
+    cursor.nonempty_list(|cursor| {
         let is_depth = cursor.one_of(&[("DEPTH", true), ("MAXSIZE", false)])?;
         cursor.space()?;
         if is_depth {
@@ -118,7 +118,7 @@ fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()
 /// Entries in parentheses.
 pub(super) fn read_names(cursor: &mut Cursor<'_>) -> Parse<Vec<EntryName>> {
     let mut names = Vec::new();
-    cursor.filled_list(|cursor| add_name(cursor, &mut names))?;
+    cursor.nonempty_list(|cursor| add_name(cursor, &mut names))?;
     Ok(names)
 }
 

@@ -172,7 +172,7 @@ fn read_group(cursor: &mut Cursor<'_>, notify: &mut Notify) -> Parse<Filter> {
     let mut names = Vec::new();
     if matches!(filter, Filter::Subtree | Filter::Mailboxes) {
         match cursor.peek() {
-            Some(b'(') => cursor.filled_list(|cursor| add_name(cursor, &mut names))?,
+            Some(b'(') => cursor.nonempty_list(|cursor| add_name(cursor, &mut names))?,
             _ => add_name(cursor, &mut names)?,
         }
         cursor.space()?;
@@ -181,7 +181,7 @@ fn read_group(cursor: &mut Cursor<'_>, notify: &mut Notify) -> Parse<Filter> {
     if cursor.eat_word("NONE") {
         written.events.has_none = true;
     } else {
-        cursor.filled_list(|cursor| read_event(cursor, &mut written))?;
+        cursor.nonempty_list(|cursor| read_event(cursor, &mut written))?;
     }
     cursor.close()?;
     notify.has_unknown_event |= written.has_unknown;

@@ -38,7 +38,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Select> {
         qresync: None,
     };
     if cursor.has_more() {
-        cursor.filled_list(|cursor| {
+        cursor.nonempty_list(|cursor| {
             if cursor.one_of(&[("CONDSTORE", false), ("QRESYNC", true)])? {
                 select.qresync = Some(read_qresync(cursor)?);
             } else {

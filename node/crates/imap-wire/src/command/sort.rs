@@ -61,7 +61,7 @@ const KEYS: [(&str, SortKey); 9] = [
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Sort> {
     let returns = read_returns(cursor)?;
     let mut order: Vec<SortCriterion> = Vec::new();
-    cursor.filled_list(|cursor| {
+    cursor.nonempty_list(|cursor| {
         let reverse = cursor.eat_word("REVERSE ");
         cursor.skip_blanks();
         let key = cursor.one_of(&KEYS)?;

@@ -87,7 +87,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
 pub(super) fn read_items(cursor: &mut Cursor<'_>) -> Parse<Vec<StatusItem>> {
     let known = StatusItem::ALL.map(|item| (item.name(), item));
     let mut items = Vec::new();
-    cursor.filled_list(|cursor| {
+    cursor.nonempty_list(|cursor| {
         let item = cursor.one_of(&known)?;
         if !items.contains(&item) {
             items.push(item);

@@ -6,7 +6,7 @@
 
 use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 
-use super::{AppendUnderWay, Event, ImapServer, Mode, Step, not_now};
+use super::{AppendInProgress, Event, ImapServer, Mode, Step, not_now};
 use crate::command::append::{self, Announced};
 use crate::command::{Append, read_head};
 use crate::limits::{
@@ -39,7 +39,7 @@ impl ImapServer {
         match announced {
             Ok(Announced::MailboxName) => self.step_collect(marker, Some(tag)),
             Ok(Announced::Message(given, message)) => {
-                let command = AppendUnderWay {
+                let command = AppendInProgress {
                     tag: tag.clone(),
                     messages: 1,
                     is_utf8: message.is_utf8,
@@ -118,7 +118,7 @@ impl ImapServer {
     }
 
     /// Checks an announced message of `command` and offers it to the session as `event`.
-    fn step_offer(&mut self, command: AppendUnderWay, marker: LiteralMarker, event: Event) -> Step {
+    fn step_offer(&mut self, command: AppendInProgress, marker: LiteralMarker, event: Event) -> Step {
         let refusal = if marker.size == 0 {
             // Clients abort with an empty literal (RFC 3502 6.3.11).
             Refusal::no(Code::Cannot, "there is no message of no octets")

@@ -53,16 +53,16 @@ enum Mode {
     Literal { remaining: usize },
     /// Input is paused until the session accepts or refuses a message.
     AppendOffered {
-        command: AppendUnderWay,
+        command: AppendInProgress,
         size: u64,
         synchronizing: bool,
     },
     /// The message is accepted, and the client is waiting for the continuation.
-    AppendAccepted { command: AppendUnderWay, size: u64 },
+    AppendAccepted { command: AppendInProgress, size: u64 },
     /// The message.
-    AppendOctets { command: AppendUnderWay, remaining: u64 },
+    AppendOctets { command: AppendInProgress, remaining: u64 },
     /// What follows the message: the end of the APPEND, or the next one.
-    AppendTail { command: AppendUnderWay },
+    AppendTail { command: AppendInProgress },
     /// A literal of a refused command.
     Skip { remaining: u64 },
     /// A line of a refused command, after a literal.
@@ -77,7 +77,7 @@ enum Mode {
 
 /// An APPEND in progress, with at least one announced message.
 #[derive(Debug)]
-struct AppendUnderWay {
+struct AppendInProgress {
     tag: Tag,
     /// Messages announced so far, including the one that awaits a decision.
     messages: usize,

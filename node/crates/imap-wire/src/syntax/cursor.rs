@@ -232,7 +232,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// A list in parentheses with at least one member.
-    pub(crate) fn filled_list(&mut self, member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<()> {
+    pub(crate) fn nonempty_list(&mut self, member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<()> {
         let start = self.clone();
         match self.list(member)? {
             0 => Err(start.unexpected("a list that is not empty")),

@@ -13,7 +13,7 @@ static RULES: Rules = Rules {
     errors_max: 2,
     unknown_commands_max: 1,
     auth_failures_max: 2,
-    speaks_unasked: false,
+    allows_unsolicited: false,
 };
 
 type Toy = Lines<&'static str, &'static str, ()>;
@@ -134,7 +134,7 @@ fn a_node_that_stops_waits_for_a_body_and_for_nothing_else() {
 #[test]
 fn who_is_locked_out_hears_so_at_once_only_where_the_protocol_has_that() {
     static UNASKED: Rules = Rules {
-        speaks_unasked: true,
+        allows_unsolicited: true,
         ..RULES
     };
     let (mut lines, now) = open();

@@ -57,14 +57,14 @@ fn addresses(value: &[u8]) -> Option<Vec<Address>> {
         return None;
     }
     let spans = spans(value);
-    let last_brackets = spans.iter().rposition(|span| span.place == Place::InBrackets);
+    let last_brackets = spans.iter().rposition(|span| span.place == SpanPosition::InBrackets);
     let mut found = Vec::new();
     for (at, span) in spans.iter().enumerate().filter(|(_, span)| span.has_at_sign) {
-        let may_be_name = span.place == Place::Alone && Some(at) < last_brackets;
+        let may_be_name = span.place == SpanPosition::Alone && Some(at) < last_brackets;
         let in_span = match span.place {
-            Place::BeforeBrackets => addresses_in_name(&span.text)?,
-            Place::AfterBrackets => continue,
-            Place::InBrackets | Place::Alone => match split(&span.text) {
+            SpanPosition::BeforeBrackets => addresses_in_name(&span.text)?,
+            SpanPosition::AfterBrackets => continue,
+            SpanPosition::InBrackets | SpanPosition::Alone => match split(&span.text) {
                 // The first half of a name with a comma: `Ann @ Shop, Inc. <ann@shop.example>`.
                 Some((_, host)) if may_be_name && !String::from_utf8_lossy(&host).contains(DOTS) => continue,
                 Some((local, host)) => vec![parse(&local, &host)?],
@@ -137,7 +137,7 @@ fn parse(local: &[u8], host: &[u8]) -> Option<Address> {
 
 /// The position of a span within its item of the address list.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum SpanPosition {
     /// The item has no angle brackets.
     Alone,
     BeforeBrackets,
@@ -147,7 +147,7 @@ enum Place {
 
 /// The text between two separators or angle brackets, without comments.
 struct Span {
-    place: Place,
+    place: SpanPosition,
     text: Vec<u8>,
     /// Whether it has an at sign outside quotes.
     has_at_sign: bool,
@@ -159,9 +159,9 @@ fn spans(mut value: &[u8]) -> Vec<Span> {
         text: Vec::new(),
         has_at_sign: false,
     };
-    let (mut spans, mut span) = (Vec::new(), new(Place::Alone));
+    let (mut spans, mut span) = (Vec::new(), new(SpanPosition::Alone));
     while let Some((&byte, after)) = value.split_first() {
-        let is_in_brackets = span.place == Place::InBrackets;
+        let is_in_brackets = span.place == SpanPosition::InBrackets;
         let len = match byte {
             b'"' => 1 + unquote(after).1,
             b'(' => comment_len(value),
@@ -173,13 +173,13 @@ fn spans(mut value: &[u8]) -> Vec<Span> {
         match byte {
             b'<' => {
                 if !is_in_brackets {
-                    span.place = Place::BeforeBrackets;
+                    span.place = SpanPosition::BeforeBrackets;
                 }
-                spans.push(std::mem::replace(&mut span, new(Place::InBrackets)));
+                spans.push(std::mem::replace(&mut span, new(SpanPosition::InBrackets)));
                 span.text.push(byte);
             }
-            b'>' if is_in_brackets => spans.push(std::mem::replace(&mut span, new(Place::AfterBrackets))),
-            b',' | b';' if !is_in_brackets => spans.push(std::mem::replace(&mut span, new(Place::Alone))),
+            b'>' if is_in_brackets => spans.push(std::mem::replace(&mut span, new(SpanPosition::AfterBrackets))),
+            b',' | b';' if !is_in_brackets => spans.push(std::mem::replace(&mut span, new(SpanPosition::Alone))),
             b'(' => {}
             _ => {
                 span.has_at_sign |= byte == b'@';

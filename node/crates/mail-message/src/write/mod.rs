@@ -14,5 +14,5 @@ mod trace;
 pub use authors::{Author, authors};
 pub use completion::{Additions, Completion, HeaderTooLarge};
 pub use date::rfc5322_date;
-pub use notice::{Notice, NoticeAction, Reported};
+pub use notice::{Notice, NoticeAction, ReportedRecipient};
 pub use trace::{Received, delivered_to_field, return_path_field, was_authenticated};

@@ -37,7 +37,7 @@ pub enum NoticeAction {
 
 /// One recipient that a DSN reports on. The strings may contain untrusted text.
 #[derive(Clone, Copy, Debug)]
-pub struct Reported<'a> {
+pub struct ReportedRecipient<'a> {
     /// The forward path without brackets.
     pub address: &'a str,
     /// `ORCPT`, as in [`mail_model::RecipientDsn::original`].
@@ -74,7 +74,7 @@ pub struct Notice<'a> {
     /// The delivery outcome.
     pub action: NoticeAction,
     /// The recipients to report on. At least one.
-    pub recipients: &'a [Reported<'a>],
+    pub recipients: &'a [ReportedRecipient<'a>],
     /// An additional sentence for the human-readable part.
     pub remark: Option<&'a str>,
 }
@@ -170,7 +170,7 @@ impl Notice<'_> {
         part
     }
 
-    fn fields_of(&self, to: &Reported<'_>) -> String {
+    fn fields_of(&self, to: &ReportedRecipient<'_>) -> String {
         let (action, until) = match self.action {
             NoticeAction::Failed => ("failed", None),
             NoticeAction::Delayed { until } => ("delayed", Some(rfc5322_date(until))),

@@ -55,7 +55,7 @@ impl Received<'_> {
     /// The field with its folds and last CR LF.
     #[must_use]
     pub fn field(&self) -> String {
-        let mut words = Folder::new("Received:");
+        let mut words = LineFolder::new("Received:");
         words.push(&format!("from {}", safe(self.hello)));
         if let Some(peer) = self.peer {
             let name = self.peer_name.map_or("unknown", Domain::as_str);
@@ -67,10 +67,10 @@ impl Received<'_> {
     /// The field without the client's name and address. Used for outbound mail, where these would reveal the user's location.
     #[must_use]
     pub fn field_without_client(&self) -> String {
-        self.end(Folder::new("Received:"))
+        self.end(LineFolder::new("Received:"))
     }
 
-    fn end(&self, mut words: Folder) -> String {
+    fn end(&self, mut words: LineFolder) -> String {
         words.push(&format!("by {}", safe(self.by)));
         words.push(&format!("with {}", safe(self.protocol)));
         words.push(&format!("id {}", safe(self.id)));
@@ -121,12 +121,12 @@ fn safe(name: &str) -> String {
 }
 
 /// Joins words, folding where a line would become too long.
-struct Folder {
+struct LineFolder {
     text: String,
     line_bytes: usize,
 }
 
-impl Folder {
+impl LineFolder {
     fn new(name: &str) -> Self {
         Self {
             text: name.to_owned(),

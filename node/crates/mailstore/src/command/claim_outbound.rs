@@ -54,7 +54,7 @@ impl GroupCommand for ClaimOutbound {
         }
         let (now_ms, entry) = (work.now_ms(), work.index());
         let mut queue = OutboundWork::begin(work)?;
-        let names = queue.work_off(self.lane, now_ms, room, |row| {
+        let names = queue.process_lane(self.lane, now_ms, room, |row| {
             let Some(left) = room.checked_sub(row.recipients.len()) else {
                 return false;
             };
@@ -130,7 +130,7 @@ impl GroupCommand for GiveClaimsBack {
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
         let lane = Lane::ClaimedBy(self.node);
         let mut queue = OutboundWork::begin(work)?;
-        queue.work_off(lane, u64::MAX, OUTBOUND_ROWS_PER_COMMAND, |row| {
+        queue.process_lane(lane, u64::MAX, OUTBOUND_ROWS_PER_COMMAND, |row| {
             row.claim.take().is_some()
         })?;
         Ok(queue.finish()?.lane(lane).is_some())

@@ -11,7 +11,7 @@ use crate::limits::MAILBOXES_MAX;
 use crate::record::Amount;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, Fate, INBOX, find, leave_to_sweeps};
+use crate::state::{AccountWork, DeletedMailFate, INBOX, find, leave_to_sweeps};
 
 /// Deletes a mailbox by name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -28,12 +28,12 @@ impl GroupCommand for DeleteMailbox {
     type Reply = ();
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        self.delete(work, Fate::Gone)
+        self.delete(work, DeletedMailFate::Gone)
     }
 }
 
 impl Deleting for DeleteMailbox {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<(), Failure> {
+    fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<(), Failure> {
         let id = find(work, self.account, &self.name)?;
         if id == INBOX {
             return Err(Rejection::InboxStays.into());
@@ -47,7 +47,7 @@ pub(super) fn delete_mailbox(
     work: &mut Work<'_, '_>,
     owner: AccountId,
     id: MailboxId,
-    fate: Fate,
+    fate: DeletedMailFate,
 ) -> Result<(), Failure> {
     let children = work.rows(&key::children(owner, id), MAILBOXES_MAX)?;
     let mut account = AccountWork::begin(work, owner)?;
@@ -63,13 +63,17 @@ pub(super) fn delete_mailbox(
     };
     account.pay_back(held);
     account.count_restored(id, |sum| sum.minus(held))?;
-    let fate = if account.is_restored(id)? { Fate::Gone } else { fate };
-    if fate == Fate::Kept && !row.no_select {
+    let fate = if account.is_restored(id)? {
+        DeletedMailFate::Gone
+    } else {
+        fate
+    };
+    if fate == DeletedMailFate::Kept && !row.no_select {
         account.keep_mailbox(id, held)?;
     }
     account.forget(id)?;
     if children.is_empty() {
-        account.forget_hollow(row.parent)?;
+        account.remove_empty_parents(row.parent)?;
     } else {
         let stand_in = account.create(row.parent, &row.leaf, None)?;
         account.touch(stand_in)?.no_select = true;

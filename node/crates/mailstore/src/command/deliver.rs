@@ -22,7 +22,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Work};
 use crate::state::{
     AccountWork, Attempt, BodySource, INBOX, NewInstance, Redelivery, StoredBody, account_row, adopt, check_counts,
-    give_up_upload, mailbox_row, thread_of,
+    discard_upload, mailbox_row, thread_of,
 };
 
 /// Delivers one message to recipients of this group.
@@ -155,21 +155,24 @@ impl GroupCommand for Deliver {
         for to in &self.recipients {
             decided.push(self.look(work, to)?);
         }
-        if decided.iter().all(|before| matches!(before, Before::Decided(_))) {
+        if decided
+            .iter()
+            .all(|before| matches!(before, RecipientCheck::Decided(_)))
+        {
             if let (BodySource::Upload { upload, .. }, None | Some(Spanning::Queued { .. })) =
                 (&self.source, self.spanning)
             {
-                give_up_upload(work, *upload)?;
+                discard_upload(work, *upload)?;
             }
-            let outcomes = decided.into_iter().filter_map(Before::decided).collect();
+            let outcomes = decided.into_iter().filter_map(RecipientCheck::decided).collect();
             return Ok(Delivered { body: None, outcomes });
         }
         let body = adopt(work, &self.source)?;
         let mut outcomes = Vec::with_capacity(self.recipients.len());
         for (number, (to, decided)) in (0..).zip(self.recipients.iter().zip(decided)) {
             outcomes.push(match decided {
-                Before::Decided(outcome) => outcome,
-                Before::Open(redelivery) => self.deliver(work, number, to, body, redelivery)?,
+                RecipientCheck::Decided(outcome) => outcome,
+                RecipientCheck::Open(redelivery) => self.deliver(work, number, to, body, redelivery)?,
             });
         }
         Ok(Delivered {
@@ -180,14 +183,14 @@ impl GroupCommand for Deliver {
 }
 
 /// The result of checking a recipient, before anything is stored.
-enum Before {
+enum RecipientCheck {
     /// The outcome is final; nothing is to be stored.
     Decided(RecipientOutcome),
     /// The message must be stored. Holds the duplicate detection state.
     Open(Option<Box<Redelivery>>),
 }
 
-impl Before {
+impl RecipientCheck {
     fn decided(self) -> Option<RecipientOutcome> {
         match self {
             Self::Decided(outcome) => Some(outcome),
@@ -216,7 +219,7 @@ fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Opt
 }
 
 impl Deliver {
-    fn look(&self, work: &mut Work<'_, '_>, to: &DeliverTo) -> Result<Before, Failure> {
+    fn look(&self, work: &mut Work<'_, '_>, to: &DeliverTo) -> Result<RecipientCheck, Failure> {
         let mut redelivery = None;
         if let Some(key) = to.key {
             let mut known = Redelivery::read(work, to.account, key)?;
@@ -224,7 +227,7 @@ impl Deliver {
                 let mut account = match AccountWork::begin(work, to.account) {
                     // The account is being erased, and this row is not removed yet. Other recipients are unaffected.
                     Err(Failure::Rejected(rejection)) => {
-                        return Ok(Before::Decided(RecipientOutcome::Rejected(rejection)));
+                        return Ok(RecipientCheck::Decided(RecipientOutcome::Rejected(rejection)));
                     }
                     begun => begun?,
                 };
@@ -232,13 +235,13 @@ impl Deliver {
                 account.finish_quietly();
                 known.repeat(work.now_ms(), self.attempt());
                 known.write(work);
-                return Ok(Before::Decided(RecipientOutcome::Repeated(placed)));
+                return Ok(RecipientCheck::Decided(RecipientOutcome::Repeated(placed)));
             }
             redelivery = Some(Box::new(known));
         }
         let heeds_quota = !matches!(self.spanning, Some(Spanning::Queued { heeds_quota: false, .. }));
         let refusal = refusal(work, to, heeds_quota)?.map(RecipientOutcome::Rejected);
-        Ok(refusal.map_or(Before::Open(redelivery), Before::Decided))
+        Ok(refusal.map_or(RecipientCheck::Open(redelivery), RecipientCheck::Decided))
     }
 
     fn attempt(&self) -> Attempt {

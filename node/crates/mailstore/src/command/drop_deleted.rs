@@ -8,7 +8,7 @@ use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::SWEEP_ROWS;
 use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::{Deletion, Dropper};
+use crate::state::{DeletedMailPurger, Deletion};
 
 /// Purges the oldest deleted mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -46,7 +46,7 @@ impl GroupCommand for DropDeleted {
         let Some(by_ms) = work.now_ms().checked_sub(self.kept_ms) else {
             return Ok(Dropped::default());
         };
-        let mut dropper = Dropper::freeing(self.enough_bytes.unwrap_or(u64::MAX));
+        let mut dropper = DeletedMailPurger::freeing(self.enough_bytes.unwrap_or(u64::MAX));
         for (key, _) in work.rows(&key::deletions_by(by_ms), SWEEP_ROWS)? {
             if !dropper.goes_on() {
                 break;

@@ -22,7 +22,7 @@ use crate::record::{
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{
-    Allowance, BodySource, OutboundWork, adopt, due_row, give_up_upload, spend, store_sender, undeliverable_of,
+    Allowance, BodySource, OutboundWork, adopt, discard_upload, due_row, spend, store_sender, undeliverable_of,
 };
 
 /// Adds a message to the outbound queue.
@@ -113,7 +113,7 @@ impl GroupCommand for EnqueueOutbound {
         }
         if new.is_empty() {
             if let BodySource::Upload { upload, .. } = self.source {
-                give_up_upload(work, upload)?;
+                discard_upload(work, upload)?;
             }
             return Ok(Enqueued::Repeated(first));
         }

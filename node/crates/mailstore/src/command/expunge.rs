@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::command::{Deleting, GroupCommand};
 use crate::limits::MESSAGES_PER_COMMAND;
 use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, Fate, hot_rows};
+use crate::state::{AccountWork, DeletedMailFate, hot_rows};
 use crate::uid_set::UidSet;
 
 /// Expunges messages that have `\Deleted`.
@@ -38,12 +38,12 @@ impl GroupCommand for Expunge {
     type Reply = Expunged;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<Expunged, Failure> {
-        self.delete(work, Fate::Gone)
+        self.delete(work, DeletedMailFate::Gone)
     }
 }
 
 impl Deleting for Expunge {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<Expunged, Failure> {
+    fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<Expunged, Failure> {
         let mut found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
         let mut account = AccountWork::begin(work, self.account)?;
         account.selectable(self.mailbox)?;

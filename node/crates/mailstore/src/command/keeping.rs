@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 
 use crate::command::{AnyCommand, DeleteMailbox, Expunge, GroupCommand, Pop3Quit};
 use crate::rows::{Failure, Work};
-use crate::state::Fate;
+use crate::state::DeletedMailFate;
 
 /// Wraps a deleting command so that it retains the mail. The reply is that of the plain command.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -19,7 +19,7 @@ pub(super) type DeleteMailboxKeeping = Keeping<DeleteMailbox>;
 /// A command that deletes mail.
 pub(crate) trait Deleting: GroupCommand {
     /// Changes the state.
-    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<Self::Reply, Failure>;
+    fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<Self::Reply, Failure>;
 }
 
 impl<C: Deleting> GroupCommand for Keeping<C>
@@ -29,7 +29,7 @@ where
     type Reply = C::Reply;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<C::Reply, Failure> {
-        self.0.delete(work, Fate::Kept)
+        self.0.delete(work, DeletedMailFate::Kept)
     }
 
     fn level(&self) -> Level {

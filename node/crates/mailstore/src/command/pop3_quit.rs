@@ -9,7 +9,7 @@ use crate::id::LockId;
 use crate::limits::MESSAGES_PER_COPY;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, Fate, hot_rows};
+use crate::state::{AccountWork, DeletedMailFate, hot_rows};
 use crate::uid_set::UidSet;
 
 /// Deletes the marked messages and replies with their count. A message that another session has expunged is not counted and is no
@@ -37,12 +37,12 @@ impl GroupCommand for Pop3Quit {
     type Reply = u32;
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<u32, Failure> {
-        self.delete(work, Fate::Gone)
+        self.delete(work, DeletedMailFate::Gone)
     }
 }
 
 impl Deleting for Pop3Quit {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<u32, Failure> {
+    fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<u32, Failure> {
         let found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COPY)?;
         super::maildrop_lock::unlock(work, self.account, self.holder)?;
         let mut account = AccountWork::begin(work, self.account)?;

@@ -11,7 +11,7 @@ use crate::limits::{
     PATH_BYTES_MAX, PREFIX_BYTES_MAX, QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN, QUEUED_PER_COMMAND,
     RECIPIENTS_PER_COMMAND,
 };
-use crate::record::{AskedNotices, QueuedRow};
+use crate::record::{QueuedRow, RequestedDsn};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{BodySource, StoredBody, adopt, reference, release};
@@ -66,7 +66,7 @@ pub struct EnqueueFor {
     pub heeds_quota: bool,
     /// The DSNs that the sender requested.
     #[n(6)]
-    pub asked: Option<AskedNotices>,
+    pub asked: Option<RequestedDsn>,
     /// From level 8: it goes to Junk.
     #[cbor(n(7), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,

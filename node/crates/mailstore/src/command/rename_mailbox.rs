@@ -59,7 +59,7 @@ impl GroupCommand for RenameMailbox {
         row.restored = None;
         account.work.delete(old);
         account.work.put(key::name(self.account, parent, &leaf), &id);
-        account.forget_hollow(was_below)?;
+        account.remove_empty_parents(was_below)?;
         if account.work.level() >= Level::ACCOUNT_RULES {
             account.touch(id)?.special_use = None;
             self.move_subscriptions(&mut account)?;

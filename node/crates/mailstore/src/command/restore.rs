@@ -17,7 +17,8 @@ use crate::record::{Amount, Due, Restored};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{
-    AccountWork, BodySource, Fate, NewInstance, TOP, adopt, all_mailboxes, check_counts, child, due_row, may_leave_rows,
+    AccountWork, BodySource, DeletedMailFate, NewInstance, TOP, adopt, all_mailboxes, check_counts, child, due_row,
+    may_leave_rows,
 };
 
 /// Finds or creates the target mailbox of a restore. Replies with its id.
@@ -225,7 +226,7 @@ pub(super) fn expire(work: &mut Work<'_, '_>, account: AccountId, top: MailboxId
     while let Some((_, below)) = work.rows(&key::children(account, lowest), 1)?.pop() {
         lowest = codec::open("name row", &below)?;
     }
-    delete_mailbox(work, account, lowest, Fate::Gone)
+    delete_mailbox(work, account, lowest, DeletedMailFate::Gone)
 }
 
 fn unsubscribe_all(mut account: AccountWork<'_, '_, '_>, top: &str) -> Result<(), Failure> {

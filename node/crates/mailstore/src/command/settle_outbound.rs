@@ -12,7 +12,7 @@ use crate::limits::{
     DELAY_TOLD_AFTER_MS, LAST_WORDS_BYTES_MAX, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MAX, OUTBOUND_RETRY_MS_MIN,
     OUTBOUND_ROWS_PER_COMMAND,
 };
-use crate::record::{LastWords, LocalCopy, OutboundName, OutboundRow, Progress, Purpose};
+use crate::record::{LocalCopy, OutboundName, OutboundRow, Progress, Purpose, RemoteOutcome};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::OutboundWork;
@@ -59,7 +59,7 @@ pub struct RecipientResult {
     pub verdict: Verdict,
     /// The reason for the outcome.
     #[n(2)]
-    pub words: LastWords,
+    pub words: RemoteOutcome,
 }
 
 /// The outcome of an attempt for one recipient.

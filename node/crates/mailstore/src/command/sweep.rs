@@ -16,7 +16,7 @@ use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
 use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, Work};
 use crate::state::{
-    AccountWork, credit_kept, drop_kept_body, drop_tombstone, due_row, forget_allowance, give_up_upload, sweep_mailbox,
+    AccountWork, credit_kept, discard_upload, drop_kept_body, drop_tombstone, due_row, forget_allowance, sweep_mailbox,
     trim_deleted,
 };
 
@@ -112,7 +112,7 @@ fn sweep_upload(work: &mut Work<'_, '_>, upload: UploadId) -> Result<(), Failure
     };
     let idle_at = row.active_ms.saturating_add(UPLOAD_IDLE_MS);
     if idle_at <= work.now_ms() {
-        return give_up_upload(work, upload);
+        return discard_upload(work, upload);
     }
     row.due_ms = idle_at;
     work.put(key, &row);

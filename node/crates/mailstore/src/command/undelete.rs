@@ -61,7 +61,7 @@ impl GroupCommand for Undelete {
             if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
                 && let Some((hot, cold)) = deletion.message(account.work, uid)?
             {
-                account.bring_back(to, &hot, cold, &deletion.keywords(&hot))?;
+                account.recover_message(to, &hot, cold, &deletion.keywords(&hot))?;
                 deletion.remove(account.work, uid, &hot);
                 release(account.work, hot.body)?;
                 back = back.plus(Amount::of(&hot));

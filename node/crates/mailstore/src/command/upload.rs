@@ -10,7 +10,7 @@ use crate::limits::{PIECES_MAX, UPLOAD_IDLE_MS};
 use crate::record::{Due, Piece, UploadPieceRow, UploadRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work};
-use crate::state::{due_row, give_up_upload};
+use crate::state::{discard_upload, due_row};
 
 /// Adds the blob of this entry to an upload. Pieces may arrive out of order, so any piece can start the upload.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -75,6 +75,6 @@ impl GroupCommand for AbortUpload {
     type Reply = ();
 
     fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        give_up_upload(work, self.upload)
+        discard_upload(work, self.upload)
     }
 }

@@ -11,7 +11,7 @@ use super::{Body, Mailstore, OpenDeliveries, Outgoing, StoreError};
 use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Enqueued, Reach, RecipientOutcome, Spanning};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
 use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
-use crate::record::AskedNotices;
+use crate::record::RequestedDsn;
 use crate::rejection::Rejection;
 
 /// One recipient, as the directory resolved it.
@@ -29,7 +29,7 @@ pub struct DeliverRecipient {
     /// recipient gets it.
     pub has_room: bool,
     /// The DSNs that the sender requested. They are stored with a queued delivery.
-    pub asked: Option<AskedNotices>,
+    pub asked: Option<RequestedDsn>,
     /// It goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
     pub is_junk: bool,
 }
@@ -99,7 +99,7 @@ pub struct Delivery {
 
 /// Hashes what identifies a retried message for all its recipients (DESIGN M14): its bytes and its sender. The client's network
 /// and the other recipients may change between attempts.
-pub(super) fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
+pub(super) fn message_hasher(body: &Body, sender: &str) -> blake3::Hasher {
     let mut hasher = blake3::Hasher::new();
     // Length-prefixed, so that the boundary to the next field is unambiguous.
     hasher
@@ -321,7 +321,7 @@ fn by_group<'r>(
     delivery: &Delivery,
     recipients: &'r [DeliverRecipient],
 ) -> BTreeMap<GroupId, Vec<Keyed<'r>>> {
-    let look = delivery.sender.as_ref().map(|sender| look_of(body, sender));
+    let look = delivery.sender.as_ref().map(|sender| message_hasher(body, sender));
     let mut groups: BTreeMap<GroupId, Vec<Keyed<'r>>> = BTreeMap::new();
     let mut accounts = BTreeSet::new();
     for to in recipients.iter().filter(|to| accounts.insert(to.account)) {

@@ -7,7 +7,7 @@ use crate::event::AccountEvent;
 
 /// A change notification.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum FeedNews {
+pub enum FeedNotification {
     /// A command changed these mailboxes.
     Changed(AccountEvent),
     /// Events may have been missed: read everything again.
@@ -34,24 +34,24 @@ impl Account {
 
 impl AccountFeed {
     /// Waits for the next notification; `None` once the node shuts down. Cancel safe.
-    pub async fn next(&mut self) -> Option<FeedNews> {
+    pub async fn next(&mut self) -> Option<FeedNotification> {
         let event = self.feed.next().await?;
         Some(self.read(event))
     }
 
     /// Returns a pending notification without waiting.
-    pub fn try_next(&mut self) -> Option<FeedNews> {
+    pub fn try_next(&mut self) -> Option<FeedNotification> {
         let event = self.feed.try_next()?;
         Some(self.read(event))
     }
 
-    fn read(&self, event: FeedEvent) -> FeedNews {
+    fn read(&self, event: FeedEvent) -> FeedNotification {
         match event {
-            FeedEvent::Lagged => FeedNews::Anything,
+            FeedEvent::Lagged => FeedNotification::Anything,
             FeedEvent::Event { token, event } => {
                 self.account.saw(token);
                 // An undecodable event from a newer release still signals a change.
-                AccountEvent::from_bytes(&event).map_or(FeedNews::Anything, FeedNews::Changed)
+                AccountEvent::from_bytes(&event).map_or(FeedNotification::Anything, FeedNotification::Changed)
             }
         }
     }

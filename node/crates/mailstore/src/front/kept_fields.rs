@@ -100,9 +100,9 @@ impl Lists {
 
 /// All lists of a node. Freeing a long one takes milliseconds, so that happens outside the lock.
 #[derive(Clone, Default)]
-pub(super) struct KeptFields(Arc<Mutex<Lists>>);
+pub(super) struct FieldCache(Arc<Mutex<Lists>>);
 
-impl KeptFields {
+impl FieldCache {
     fn lock(&self) -> MutexGuard<'_, Lists> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -119,7 +119,7 @@ impl KeptFields {
 
 /// Handle to one list.
 pub struct FieldList {
-    kept: KeptFields,
+    kept: FieldCache,
     key: Key,
 }
 

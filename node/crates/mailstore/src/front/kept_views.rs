@@ -18,7 +18,7 @@ use mail_model::{AccountId, MailboxId};
 use super::shared_list::SharedList;
 use crate::limits::{KEPT_VIEW_MESSAGES_MIN, KEPT_VIEWS_MESSAGES_MAX};
 
-struct KeptList {
+struct CachedList {
     /// Keeps the list alive.
     _list: Arc<SharedList>,
     messages: usize,
@@ -26,9 +26,9 @@ struct KeptList {
 }
 
 #[derive(Default)]
-struct Kept {
+struct ListCacheState {
     all: HashMap<(AccountId, MailboxId), Weak<SharedList>>,
-    views: HashMap<(AccountId, MailboxId), KeptList>,
+    views: HashMap<(AccountId, MailboxId), CachedList>,
     /// Messages of all `views`.
     messages: usize,
     /// A use counter that gives the eviction order.
@@ -38,12 +38,12 @@ struct Kept {
 
 /// An LRU cache of message lists.
 #[derive(Default)]
-pub(super) struct KeptViews {
-    kept: Mutex<Kept>,
+pub(super) struct ListCache {
+    kept: Mutex<ListCacheState>,
 }
 
-impl KeptViews {
-    fn lock(&self) -> MutexGuard<'_, Kept> {
+impl ListCache {
+    fn lock(&self) -> MutexGuard<'_, ListCacheState> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -73,7 +73,7 @@ impl KeptViews {
         }
         kept.clock += 1;
         kept.messages += messages;
-        let list = KeptList {
+        let list = CachedList {
             _list: list.clone(),
             messages,
             used: kept.clock,
@@ -89,7 +89,7 @@ impl KeptViews {
     }
 }
 
-impl Kept {
+impl ListCacheState {
     fn remove(&mut self, key: (AccountId, MailboxId)) {
         if let Some(list) = self.views.remove(&key) {
             self.messages -= list.messages;
@@ -106,7 +106,7 @@ mod tests {
 
     #[test]
     fn what_was_not_used_the_longest_makes_room() {
-        let views = KeptViews::default();
+        let views = ListCache::default();
         let half = KEPT_VIEWS_MESSAGES_MAX / 2;
         let keep = |mailbox, messages| views.keep(ANN, &views.get(ANN, MailboxId(mailbox)), messages);
         let is_kept = |mailbox| Arc::strong_count(&views.get(ANN, MailboxId(mailbox))) > 1;
@@ -123,7 +123,7 @@ mod tests {
 
     #[test]
     fn a_list_in_use_is_found_though_it_is_not_kept() {
-        let views = KeptViews::default();
+        let views = ListCache::default();
         let list = views.get(ANN, MailboxId(1));
         views.keep(ANN, &list, KEPT_VIEWS_MESSAGES_MAX + 1);
         (2..1_000).for_each(|mailbox| drop(views.get(ANN, MailboxId(mailbox))));

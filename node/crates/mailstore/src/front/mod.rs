@@ -58,10 +58,10 @@ pub use append::{Appending, NewMessage};
 pub use body_reader::BodyReader;
 pub use body_writer::{Body, BodyWriter, Footprint};
 pub use closer::{DeliveryCloser, OpenDeliveries};
-pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, Headline, Stepped};
+pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, Headline, StepProgress};
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Placed, Queued};
 pub use error::{ErrorClass, StoreError};
-pub use feed::{AccountFeed, FeedNews};
+pub use feed::{AccountFeed, FeedNotification};
 pub use kept_fields::{FieldList, Fields};
 pub use led_queues::LedQueues;
 pub use maildrop::Maildrop;
@@ -71,7 +71,7 @@ pub use outbound::{OutboundFeed, OutboundQueue};
 pub use outgoing::{Outgoing, OwnOutgoing};
 pub use queued::{BatchError, GroupQueue, OwnMessage, OwnRecipient, QueueBatch, QueuedDelivery};
 pub use restore::{
-    RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress, RestoreRoom, RestoreSelection,
+    RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress, RestoreSelection, RestoreSpace,
     RestoredEntries, Unreadable,
 };
 pub use resync::Resync;
@@ -97,11 +97,11 @@ struct Inner {
     client: Arc<dyn GroupClient>,
     /// Accounts in use on this node. Sessions of one account share the newest token seen (DESIGN D6).
     accounts: Mutex<HashMap<AccountId, Weak<Shared>>>,
-    kept_fields: kept_fields::KeptFields,
+    kept_fields: kept_fields::FieldCache,
     closing: closer::Closing,
     /// Whether the policy retains deleted mail.
     keeps_deleted: AtomicBool,
-    kept_views: kept_views::KeptViews,
+    kept_views: kept_views::ListCache,
     saved_views: Option<Arc<saved_views::SavedViews>>,
 }
 
@@ -157,10 +157,10 @@ impl Mailstore {
         let inner = Inner {
             client,
             accounts: Mutex::default(),
-            kept_fields: kept_fields::KeptFields::default(),
+            kept_fields: kept_fields::FieldCache::default(),
             closing: closer::Closing::default(),
             keeps_deleted: AtomicBool::new(true),
-            kept_views: kept_views::KeptViews::default(),
+            kept_views: kept_views::ListCache::default(),
             saved_views,
         };
         Self { inner: Arc::new(inner) }

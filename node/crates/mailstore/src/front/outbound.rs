@@ -200,7 +200,7 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn give_back(&self, node: NodeId) -> Result<(), StoreError> {
+    pub async fn release_claims(&self, node: NodeId) -> Result<(), StoreError> {
         while self.run(GiveClaimsBack { node }).await?.0 {}
         Ok(())
     }

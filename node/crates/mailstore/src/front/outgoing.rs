@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use mail_model::{AccountId, GroupId, LogIndex};
 
-use super::deliver::{GroupAttempt, look_of};
+use super::deliver::{GroupAttempt, message_hasher};
 use super::queued::key_of;
 use super::{Accepted, Body, Delivery, Mailstore, OpenDeliveries, OwnMessage, StoreError};
 use crate::command::{ClosedDelivery, EnqueueOutbound, Enqueued, OutgoingTo, Reach, SomeRecipients};
@@ -62,7 +62,7 @@ impl Outgoing {
 
     /// Derives each recipient's key for duplicate detection (DESIGN M14).
     fn keys(&self, body: &Body, delivery: &Delivery) -> Vec<DeliveryKey> {
-        let look = look_of(body, delivery.sender.as_deref().unwrap_or_default());
+        let look = message_hasher(body, delivery.sender.as_deref().unwrap_or_default());
         let key = |to: &OutgoingTo| {
             let (mut key, mut hasher) = ([0; 16], look.clone());
             let path = format!("elsewhere <{}>", to.mailbox);
@@ -104,7 +104,9 @@ impl Mailstore {
         let (group, enqueued) = match enqueue(outgoing.group, DIRECT_WITHIN).await {
             Ok(enqueued) => (outgoing.group, enqueued),
             Err(error @ (StoreError::Unavailable(_) | StoreError::Uncertain(_) | StoreError::NoSpace(_))) => {
-                let other = self.stand_in(outgoing, body, attempts).ok_or_else(|| error.clone())?;
+                let other = self
+                    .failover_group(outgoing, body, attempts)
+                    .ok_or_else(|| error.clone())?;
                 (other, enqueue(other, ENQUEUE_WITHIN).await.map_err(|_| error)?)
             }
             Err(error) => return Err(error),
@@ -124,7 +126,7 @@ impl Mailstore {
     }
 
     /// Picks a failover group that can get the body and probably has a quorum: it has just answered, or this node leads it.
-    fn stand_in(&self, outgoing: &Outgoing, body: &Body, attempts: &[GroupAttempt<'_>]) -> Option<GroupId> {
+    fn failover_group(&self, outgoing: &Outgoing, body: &Body, attempts: &[GroupAttempt<'_>]) -> Option<GroupId> {
         let answered = attempts.iter().filter(|attempt| attempt.has_answered);
         let likely = answered.map(|attempt| attempt.group).chain(self.led_groups());
         let mut groups = likely.chain(self.client().mail_groups());

@@ -50,7 +50,9 @@ impl Mailstore {
                     used = Some((at, stored));
                     break;
                 }
-                Err(error) => tracing::debug!(source = %source.group, %error, "failed to queue the delivery in this group"),
+                Err(error) => {
+                    tracing::debug!(source = %source.group, %error, "failed to queue the delivery in this group")
+                }
             }
         }
         if let Some((at, stored)) = used {

@@ -45,7 +45,7 @@ impl Version {
 }
 
 /// The result of refreshing the list.
-pub(super) struct News {
+pub(super) struct RefreshedList {
     pub(super) version: Version,
     /// How many keywords the mailbox has at that version. `None` if the session has to ask.
     pub(super) keywords: Option<usize>,
@@ -126,7 +126,7 @@ impl SharedList {
     }
 
     /// Brings the list up to date.
-    pub(super) async fn refresh(&self, account: &Account, freshness: Freshness) -> Result<News, StoreError> {
+    pub(super) async fn refresh(&self, account: &Account, freshness: Freshness) -> Result<RefreshedList, StoreError> {
         let before = self.latest().unwrap_or_default();
         let changes = self.changes(account, before.known, freshness).await?;
         let (through, keywords, first_recent) = (changes.through, changes.keywords, changes.first_recent);
@@ -140,7 +140,7 @@ impl SharedList {
                 latest => self.publish(latest.after(&changes)?),
             }
         };
-        Ok(News {
+        Ok(RefreshedList {
             keywords: (version.known == through).then_some(keywords as usize),
             version,
             first_recent,

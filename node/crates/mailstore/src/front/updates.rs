@@ -44,7 +44,7 @@ impl Updates {
         self.expunged.numbers().filter_map(uid)
     }
 
-    /// The MODSEQ of a message that has an [`Update::Flags`], after [`super::MailboxView::tell_modseqs`].
+    /// The MODSEQ of a message that has an [`Update::Flags`], after [`super::MailboxView::report_modseqs`].
     #[must_use]
     pub fn modseq_of(&self, uid: Uid) -> Option<ModSeq> {
         modseq_in(&self.modseqs, uid)

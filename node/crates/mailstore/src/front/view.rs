@@ -280,7 +280,7 @@ impl MailboxView {
     }
 
     /// Makes later syncs also read the modseqs of messages whose flags changed.
-    pub fn tell_modseqs(&mut self) {
+    pub fn report_modseqs(&mut self) {
         self.tells_modseqs = true;
     }
 

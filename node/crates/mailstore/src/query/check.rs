@@ -123,7 +123,9 @@ impl<R: Rows> Check<'_, R> {
             )
         });
         let named = full_names(all);
-        report.expect(named.len() == all.len(), || "a mailbox has a broken chain of parents".to_owned());
+        report.expect(named.len() == all.len(), || {
+            "a mailbox has a broken chain of parents".to_owned()
+        });
         let mut seen = BTreeSet::new();
         for row in all.values() {
             let name_key = key::name(self.account, row.parent, &row.leaf);

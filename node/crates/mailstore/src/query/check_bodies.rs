@@ -42,7 +42,7 @@ impl GroupQuery for CheckBodies {
     type Reply = BodiesReport;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<BodiesReport, Failure> {
-        let mut held = Held::default();
+        let mut held = BodyReferences::default();
         let mut report = BodiesReport::default();
         add_messages(rows, &mut held, &mut report)?;
         add_tombstones(rows, &mut held)?;
@@ -63,9 +63,9 @@ impl GroupQuery for CheckBodies {
 /// The bodies that rows refer to, one entry per reference. Every table with such references needs a function below and a line in
 /// [`CheckBodies::run`].
 #[derive(Default)]
-struct Held(Vec<LogIndex>);
+struct BodyReferences(Vec<LogIndex>);
 
-impl Held {
+impl BodyReferences {
     fn add(&mut self, body: LogIndex) {
         self.0.push(body);
     }
@@ -77,7 +77,7 @@ impl Held {
 }
 
 /// A message's account must exist or be in the process of erasure.
-fn add_messages(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_messages(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut seen = None;
     each(rows, key::all_hots(), |row_key, row| {
         held.add(HotRow::from_bytes(row)?.body);
@@ -99,7 +99,7 @@ fn is_being_erased(rows: &impl Rows, account: AccountId) -> Result<bool, Failure
 }
 
 /// A tombstone holds its body as long as it keeps the rows of its message.
-fn add_tombstones(rows: &impl Rows, held: &mut Held) -> Result<(), Failure> {
+fn add_tombstones(rows: &impl Rows, held: &mut BodyReferences) -> Result<(), Failure> {
     each(rows, key::all_tombstones(), |_, row| {
         let tombstone: TombstoneRow = codec::open("tombstone", row)?;
         if tombstone.kept.is_some() {
@@ -110,7 +110,7 @@ fn add_tombstones(rows: &impl Rows, held: &mut Held) -> Result<(), Failure> {
 }
 
 /// An expunged message that is retained for undelete holds its body. It must belong to a deletion, and so must each age row.
-fn add_deleted(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_deleted(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut seen = None;
     each(rows, key::all_deleted_messages(), |row_key, row| {
         held.add(deleted_hot_row(row)?.body);
@@ -133,7 +133,7 @@ fn add_deleted(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> 
 }
 
 /// A queued delivery holds its body, and must have a due row.
-fn add_queued(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_queued(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut deliveries, mut due) = (0_u64, 0_u64);
     each(rows, key::all_queued(), |row_key, row| {
         let (key, delivery) = key::queued_of(row_key).ok_or_else(|| missing("name in a queue row"))?;
@@ -156,7 +156,7 @@ fn add_queued(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> R
 }
 
 /// An outbound message holds its body. Its rows must be in their lanes and counted in the summary.
-fn add_outbound(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut of_messages, mut in_lanes, mut found) = (0, 0, OutboundSummary::default());
     each(rows, key::outbound_messages(), |_, message| {
         let message: OutboundMessage = codec::open("outbound message", message)?;
@@ -201,7 +201,7 @@ fn add_outbound(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) ->
 }
 
 /// An undeliverable message holds its body, and the total counts it.
-fn add_undeliverable(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_undeliverable(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut found = Amount::default();
     each(rows, key::all_undeliverable(), |_, row| {
         let message: Undeliverable = codec::open("undeliverable message", row)?;

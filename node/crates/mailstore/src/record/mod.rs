@@ -43,11 +43,11 @@ pub use message::{ColdRow, HotRow, KeywordBits, Pop3Identity};
 pub(crate) use message::{HOT_ROW_BYTES_MAX, HOT_ROW_BYTES_MIN};
 pub use metadata::{EntryRow, EntryValue, MetadataRow};
 pub use outbound::{
-    Claim, Forwarded, Hold, LastWords, LocalCopy, NoticesTo, Originator, OutboundEnvelope, OutboundMessage,
-    OutboundName, OutboundRecipient, OutboundRow, Progress, Purpose,
+    Claim, DsnTarget, Forwarded, Hold, LocalCopy, Originator, OutboundEnvelope, OutboundMessage, OutboundName,
+    OutboundRecipient, OutboundRow, Progress, Purpose, RemoteOutcome,
 };
 pub use outbound_summary::{Lane, LaneSummary, OutboundSummary};
-pub use queued::{AskedNotices, QueuedRow};
+pub use queued::{QueuedRow, RequestedDsn};
 pub use remains::{BareRow, RemainsRow, UnsweptRow};
 pub use reply::ReplyRow;
 pub use restored::{Restored, Restores};

@@ -49,7 +49,7 @@ pub enum Originator {
 
 /// Who gets the DSNs for a message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum NoticesTo {
+pub enum DsnTarget {
     /// Nobody: it came from `<>`.
     #[n(0)]
     Nobody,
@@ -81,7 +81,7 @@ pub struct OutboundEnvelope {
     pub originator: Originator,
     /// Who gets its DSNs.
     #[n(5)]
-    pub notices_to: NoticesTo,
+    pub notices_to: DsnTarget,
 }
 
 /// What the rows of a message share.
@@ -207,7 +207,7 @@ pub struct OutboundRecipient {
     pub progress: Progress,
     /// How the last attempt ended.
     #[n(3)]
-    pub last: Option<LastWords>,
+    pub last: Option<RemoteOutcome>,
     /// The number of the DSN that must report its progress to the sender.
     #[n(4)]
     pub owed: Option<u32>,
@@ -282,7 +282,7 @@ pub enum Progress {
 
 /// How an attempt ended for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct LastWords {
+pub struct RemoteOutcome {
     /// The enhanced status code.
     #[n(0)]
     pub status: StatusCode,

@@ -56,7 +56,7 @@ pub struct QueuedRow {
     pub heeds_quota: bool,
     /// The DSNs that its sender requested.
     #[n(14)]
-    pub asked: Option<AskedNotices>,
+    pub asked: Option<RequestedDsn>,
     /// From level 8: it goes to Junk.
     #[cbor(n(15), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
@@ -67,7 +67,7 @@ pub struct QueuedRow {
 
 /// The DSN parameters of one delivery, from a client that has logged in or may relay. From [`mail_model::Level::MAIL_OUT`] on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
-pub struct AskedNotices {
+pub struct RequestedDsn {
     /// Those of MAIL.
     #[n(0)]
     pub message: MessageDsn,

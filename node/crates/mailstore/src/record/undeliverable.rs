@@ -9,7 +9,7 @@ use mail_model::{AccountId, InternalDate, LogIndex, Mailbox};
 use minicbor::{Decode, Encode};
 
 use super::path::mailbox;
-use super::{Amount, LastWords, OutboundEnvelope, OutboundName};
+use super::{Amount, OutboundEnvelope, OutboundName, RemoteOutcome};
 
 /// One message, with the recipients at one domain for whom it failed.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -57,7 +57,7 @@ pub struct UndeliverableTo {
     pub account: Option<AccountId>,
     /// How the last attempt ended.
     #[n(4)]
-    pub last: Option<LastWords>,
+    pub last: Option<RemoteOutcome>,
 }
 
 impl Undeliverable {

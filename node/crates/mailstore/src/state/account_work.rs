@@ -184,7 +184,7 @@ impl<'w, 't, 'v> AccountWork<'w, 't, 'v> {
     }
 
     /// Removes `\Noselect` mailboxes that have no children left, from `parent` upwards.
-    pub(crate) fn forget_hollow(&mut self, mut parent: MailboxId) -> Result<(), Failure> {
+    pub(crate) fn remove_empty_parents(&mut self, mut parent: MailboxId) -> Result<(), Failure> {
         while parent != TOP && self.mailbox(parent)?.no_select {
             if !self.work.rows(&key::children(self.account, parent), 1)?.is_empty() {
                 break;

@@ -165,7 +165,7 @@ fn take_upload(work: &mut Work<'_, '_>, upload: UploadId, pieces: u32) -> Result
 }
 
 /// Ends an upload and frees its pieces. Nothing happens when it is gone already.
-pub(crate) fn give_up_upload(work: &mut Work<'_, '_>, upload: UploadId) -> Result<(), Failure> {
+pub(crate) fn discard_upload(work: &mut Work<'_, '_>, upload: UploadId) -> Result<(), Failure> {
     let Some(row) = work.row::<UploadRow>("upload row", &key::upload(upload))? else {
         return Ok(());
     };

@@ -20,7 +20,7 @@ use crate::state::{AccountWork, TOP, due_row, hot_row, keywords_row, mailbox_row
 
 /// Whether deleted mail is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum DeletedMailFate {
     /// It cannot be recovered.
     Gone,
     /// It is retained for undelete.
@@ -150,7 +150,7 @@ pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
 
 /// Purges retained mail within one entry, until it reaches a goal or uses up the entry's row budget.
 #[derive(Default)]
-pub(crate) struct Dropper {
+pub(crate) struct DeletedMailPurger {
     /// Rows and pieces that the entry may still remove.
     rows: usize,
     /// The amount by which the account still exceeds its limit.
@@ -163,7 +163,7 @@ pub(crate) struct Dropper {
     pub(crate) freed_bytes: u64,
 }
 
-impl Dropper {
+impl DeletedMailPurger {
     /// Stops once `wanted_bytes` of bodies are freed.
     pub(crate) fn freeing(wanted_bytes: u64) -> Self {
         Self {
@@ -224,10 +224,10 @@ pub(crate) fn trim_deleted(
     rows: usize,
 ) -> Result<(), Failure> {
     let mut total = deleted_total(work, account)?;
-    let mut dropper = Dropper {
+    let mut dropper = DeletedMailPurger {
         rows,
         surplus: total.mail.plus(total.deletions).minus(row.deleted_bound()),
-        ..Dropper::default()
+        ..DeletedMailPurger::default()
     };
     while dropper.goes_on() {
         let Some(oldest) = Deletion::since(work, account, total.since, 1)?.pop() else {

@@ -14,7 +14,9 @@ use crate::record::{Amount, ColdRow, HotRow, KeptRows, KeywordBits, Leaving, Mai
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::tombstones::due_of;
-use crate::state::{AccountWork, Fate, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference};
+use crate::state::{
+    AccountWork, DeletedMailFate, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference,
+};
 use crate::uid_set::UidSet;
 
 /// The value of a change row, which gives the kind of change at its modseq.
@@ -82,7 +84,7 @@ impl AccountWork<'_, '_, '_> {
     }
 
     /// Puts a deleted message into a mailbox again, without `\Deleted`. It takes a reference of its own to the body.
-    pub(crate) fn bring_back(
+    pub(crate) fn recover_message(
         &mut self,
         to: MailboxId,
         hot: &HotRow,
@@ -190,10 +192,15 @@ impl AccountWork<'_, '_, '_> {
     }
 
     /// Expunges messages that their owner deletes.
-    pub(crate) fn delete(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)], fate: Fate) -> Result<(), Failure> {
+    pub(crate) fn delete(
+        &mut self,
+        mailbox: MailboxId,
+        found: &[(Uid, HotRow)],
+        fate: DeletedMailFate,
+    ) -> Result<(), Failure> {
         match fate {
-            Fate::Kept if !self.is_restored(mailbox)? => self.expunge_and_keep(mailbox, found),
-            Fate::Kept | Fate::Gone => self.expunge(mailbox, found, Leaving::Deleted),
+            DeletedMailFate::Kept if !self.is_restored(mailbox)? => self.expunge_and_keep(mailbox, found),
+            DeletedMailFate::Kept | DeletedMailFate::Gone => self.expunge(mailbox, found, Leaving::Deleted),
         }
     }
 

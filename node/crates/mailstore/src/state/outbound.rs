@@ -89,7 +89,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
 
     /// Applies `step` to a lane's rows in order, until it returns `false` or no row is due by `by_ms`. Returns the names of the
     /// rows that it accepted.
-    pub(crate) fn work_off(
+    pub(crate) fn process_lane(
         &mut self,
         lane: Lane,
         by_ms: u64,

@@ -19,7 +19,7 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::kept::forget_kept;
 use crate::state::tombstones::unlist;
-use crate::state::{Fate, account_row, credit_kept, due_row, release, remains_row};
+use crate::state::{DeletedMailFate, account_row, credit_kept, due_row, release, remains_row};
 
 /// Removes the first rows of a mailbox that this command has deleted, and leaves the others to sweeps.
 pub(crate) fn leave_to_sweeps(
@@ -27,9 +27,9 @@ pub(crate) fn leave_to_sweeps(
     account: AccountId,
     mailbox: MailboxId,
     held: Amount,
-    fate: Fate,
+    fate: DeletedMailFate,
 ) -> Result<(), Failure> {
-    let is_kept = fate == Fate::Kept;
+    let is_kept = fate == DeletedMailFate::Kept;
     let Some(reached) = delete_some(work, account, mailbox, &[], is_kept)? else {
         return Ok(());
     };

@@ -6,7 +6,7 @@ use super::{ANN, Cluster, DATE, ONE};
 use crate::command::{Enqueued, OutgoingTo};
 use crate::front::{Delivery, Outgoing};
 use crate::id::DeliveryId;
-use crate::record::{Forwarded, LocalCopy, NoticesTo, Originator, OutboundEnvelope};
+use crate::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope};
 
 /// A node.
 pub const N1: NodeId = NodeId([1; 16]);
@@ -42,7 +42,7 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
             is_utf8: false,
             prefix: b"Received: by test.example\r\n".to_vec(),
             originator: Originator::Account(ANN),
-            notices_to: NoticesTo::Known(ann),
+            notices_to: DsnTarget::Known(ann),
         },
         recipients: recipients.iter().map(to).collect(),
         allowance: None,
@@ -56,7 +56,7 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
 pub fn forwarded(recipients: &[&str]) -> Outgoing {
     let mut mail = outgoing(recipients);
     mail.envelope.originator = Originator::Forwarding("ann@test.example".to_owned());
-    mail.envelope.notices_to = NoticesTo::Unproven(mailbox("Carl@c.org"));
+    mail.envelope.notices_to = DsnTarget::Unproven(mailbox("Carl@c.org"));
     for to in &mut mail.recipients {
         to.dsn.original = Some("rfc822;ann@test.example".to_owned());
         to.forwarded = Some(Forwarded {

@@ -9,7 +9,7 @@ use crate::command::{ClaimOutbound, Enqueued, OutboundChange, RecipientResult, S
 use crate::front::{DeliveryCloser, OutboundQueue, Sweeper};
 use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, HELD_ALLOWANCES_MAX, QUEUED_MS};
 use crate::query::OutboundEntry;
-use crate::record::{Hold, Lane, LastWords, LocalCopy, OutboundSummary, Progress, Purpose};
+use crate::record::{Hold, Lane, LocalCopy, OutboundSummary, Progress, Purpose, RemoteOutcome};
 use crate::testing::{ANN, BOB, Cluster, Fault, N1, N2, ONE, TWO, message, noise, outgoing};
 use crate::{Allowance, Rejection};
 
@@ -67,7 +67,7 @@ impl Site {
         let result = |((recipient, _), verdict): ((u16, _), &Verdict)| RecipientResult {
             recipient,
             verdict: *verdict,
-            words: LastWords {
+            words: RemoteOutcome {
                 status: StatusCode(4, 0, 0),
                 text: format!("{verdict:?}"),
                 is_reply: true,
@@ -181,9 +181,9 @@ async fn a_row_has_one_claim_until_that_ends() {
     site.pass(1);
     assert_eq!(site.claim(N2, Lane::ClaimedBy(N1)).await.len(), 1);
     assert!(!site.renew(&first).await);
-    site.queue.give_back(N1).await.unwrap();
+    site.queue.release_claims(N1).await.unwrap();
     assert_eq!(site.claim(N1, Lane::For(N1)).await, [], "it gives back only its own");
-    site.queue.give_back(N2).await.unwrap();
+    site.queue.release_claims(N2).await.unwrap();
     site.claim_one().await;
 }
 

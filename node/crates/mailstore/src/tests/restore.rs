@@ -8,8 +8,8 @@ use replication::PIECE_BYTES;
 
 use super::room::expunge;
 use crate::front::{
-    Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreRoom,
-    RestoreSelection, StoreError,
+    Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreSelection,
+    RestoreSpace, StoreError,
 };
 use crate::limits::{MAILBOXES_MAX, METADATA_BYTES_MAX, PAGE_ROWS, RESTORED_ROW_BYTES};
 use crate::record::EntryValue;
@@ -24,7 +24,7 @@ const IN_PLACE: RestoreMode = RestoreMode::InPlace { with_copies: false };
 /// Shelves with this many free bytes.
 struct Room(u64);
 
-impl RestoreRoom for Room {
+impl RestoreSpace for Room {
     async fn reserve(&mut self, _: GroupId, bytes: u64) -> Result<(), String> {
         self.0 = self.0.checked_sub(bytes).ok_or("no room")?;
         Ok(())

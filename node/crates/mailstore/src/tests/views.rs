@@ -3,7 +3,7 @@
 use mail_model::{SeqNum, SystemFlags};
 
 use crate::command::StoreMode;
-use crate::front::{Account, Expunges, FeedNews, Freshness, MailboxView, NewMessage, SelectMode, Update};
+use crate::front::{Account, Expunges, FeedNotification, Freshness, MailboxView, NewMessage, SelectMode, Update};
 use crate::query::{GetChanges, GetMailbox, Position};
 use crate::rejection::Rejection;
 use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, message, name, uid, uids};
@@ -172,7 +172,7 @@ async fn the_feed_names_the_mailboxes_that_changed() {
     let mut feed = elsewhere.follow();
     assert_eq!(feed.try_next(), None);
     append(&cluster, &ann, 1).await;
-    let Some(FeedNews::Changed(event)) = feed.next().await else {
+    let Some(FeedNotification::Changed(event)) = feed.next().await else {
         panic!("an event")
     };
     assert_eq!((event.account, event.mailboxes), (ANN, vec![view.mailbox()]));

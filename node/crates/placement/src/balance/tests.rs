@@ -18,7 +18,7 @@ const WALL_MS: u64 = 1_800_000_000_000;
 /// A directory in which moves take time.
 #[derive(Clone, Default)]
 struct Cluster {
-    spots: Vec<Spot>,
+    spots: Vec<ShelfSite>,
     shelves: BTreeMap<ShelfId, Condition>,
     groups: Groups,
     rebalance: Rebalance,
@@ -54,7 +54,7 @@ impl Cluster {
                 rack: rack.map(|rack| rack.to_string()),
                 ..Labels::default()
             };
-            self.spots.push(Spot {
+            self.spots.push(ShelfSite {
                 node,
                 shelf,
                 labels,
@@ -103,7 +103,7 @@ impl Cluster {
             .push(Assignment { replica, ..row });
     }
 
-    fn spot(&self, shelf: ShelfId) -> &Spot {
+    fn spot(&self, shelf: ShelfId) -> &ShelfSite {
         &self.spots[u128::from_be_bytes(shelf.0) as usize]
     }
 
@@ -172,7 +172,7 @@ impl Cluster {
             .iter()
             .filter(|row| row.votes && !row.retired && row.stage == Stage::Member);
         let spots = Vec::from_iter(voters.map(|row| self.spot(row.place.shelf)));
-        let most = |same: fn(&Spot, &Spot) -> bool| {
+        let most = |same: fn(&ShelfSite, &ShelfSite) -> bool| {
             spots
                 .iter()
                 .map(|one| spots.iter().filter(|other| same(one, other)).count())
@@ -226,7 +226,7 @@ impl Cluster {
                 .iter()
                 .filter(|spot| self.shelves[&spot.shelf].drain.is_none())
         };
-        let load = |spot: &Spot| forecast.loads[&spot.shelf].1 as f64;
+        let load = |spot: &ShelfSite| forecast.loads[&spot.shelf].1 as f64;
         let per_weight = spots().map(load).sum::<f64>() / spots().map(|spot| f64::from(spot.weight)).sum::<f64>();
         let mut nodes: BTreeMap<NodeId, (f64, f64)> = BTreeMap::new();
         for spot in spots() {

@@ -79,7 +79,7 @@ fn a_copy_that_its_shelf_has_no_room_for_goes_elsewhere_if_there_is_a_better_pla
             .find(|spot| spot.shelf == shelf)
             .map(|spot| spot.node)
     };
-    let beside = |spot: &&Spot| Some(spot.node) == on_node(lost.place.shelf) && spot.shelf != lost.place.shelf;
+    let beside = |spot: &&ShelfSite| Some(spot.node) == on_node(lost.place.shelf) && spot.shelf != lost.place.shelf;
     let full = world.spots.iter().find(beside).expect("each node has two").shelf;
     let arriving = Assignment {
         replica: ReplicaId(999),

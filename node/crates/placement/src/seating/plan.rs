@@ -16,7 +16,7 @@ use crate::limits::{
 };
 use crate::room::Room;
 use crate::situation::{Condition, Situation};
-use crate::spots::{Shared, Spot, price};
+use crate::spots::{Shared, ShelfSite, price};
 use crate::succession::{holders, is_in_motion, is_whole};
 
 /// Plans seat changes on the leader of the system group. Times are as for [`crate::Planner`].
@@ -131,7 +131,7 @@ fn may_forget(group: GroupId, rows: &[Assignment], wall_ms: u64) -> bool {
 
 /// A shelf, with replica counts that include this plan's changes so far.
 struct Shelf<'a> {
-    spot: &'a Spot,
+    spot: &'a ShelfSite,
     condition: Condition,
     /// Its replicas move to other shelves because it is drained or has long been unavailable.
     is_vacated: bool,
@@ -154,7 +154,7 @@ struct Shelves<'a>(BTreeMap<ShelfId, Shelf<'a>>);
 
 impl<'a> Shelves<'a> {
     fn of(situation: &Situation<'a>, long_away: &BTreeSet<ShelfId>) -> Self {
-        let shelf = |spot: &'a Spot| {
+        let shelf = |spot: &'a ShelfSite| {
             let condition = *situation.shelves.get(&spot.shelf)?;
             Some((
                 spot.shelf,
@@ -189,7 +189,7 @@ impl<'a> Shelves<'a> {
             .filter(|shelf| !row.retired && !shelf.condition.is_away)
     }
 
-    fn spots<'r>(&self, rows: impl Iterator<Item = &'r Assignment>) -> Vec<&'a Spot> {
+    fn spots<'r>(&self, rows: impl Iterator<Item = &'r Assignment>) -> Vec<&'a ShelfSite> {
         rows.filter_map(|row| Some(self.0.get(&row.place.shelf)?.spot))
             .collect()
     }
@@ -201,7 +201,12 @@ impl<'a> Shelves<'a> {
     }
 
     /// The safest shelves for `count` more voters. Among equals, one that has a learner already comes first.
-    fn choose(&self, mut voters: Vec<&'a Spot>, learners: &[&Assignment], count: usize) -> Option<Vec<&'a Spot>> {
+    fn choose(
+        &self,
+        mut voters: Vec<&'a ShelfSite>,
+        learners: &[&Assignment],
+        count: usize,
+    ) -> Option<Vec<&'a ShelfSite>> {
         let has_learner = |shelf: &Shelf<'_>| learners.iter().any(|row| row.place.shelf == shelf.spot.shelf);
         let before = voters.len();
         for _ in 0..count {
@@ -285,7 +290,7 @@ impl<'a> Shelves<'a> {
     }
 
     /// Adds the seats that are missing on the `chosen` shelves: all of them or none.
-    fn add(&mut self, mut chosen: Vec<&Spot>, there: &[&Assignment], arriving_max: usize) -> Vec<SeatStep> {
+    fn add(&mut self, mut chosen: Vec<&ShelfSite>, there: &[&Assignment], arriving_max: usize) -> Vec<SeatStep> {
         chosen.retain(|spot| there.iter().all(|row| row.place.shelf != spot.shelf));
         let mut shelves = chosen.iter().map(|spot| &self.0[&spot.shelf]);
         if !shelves.all(|shelf| shelf.is_well() && shelf.arriving < arriving_max) {

@@ -4,13 +4,13 @@ use proptest::prelude::*;
 
 use super::*;
 
-fn spot(node: usize, shelf: usize, labels: Labels) -> Spot {
+fn spot(node: usize, shelf: usize, labels: Labels) -> ShelfSite {
     let id = |kind: u8, low: usize| {
         let mut bytes = [kind; 16];
         bytes[8..].copy_from_slice(&u64::try_from(low).unwrap().to_be_bytes());
         bytes
     };
-    Spot {
+    ShelfSite {
         node: NodeId(id(1, node)),
         shelf: ShelfId(id(2, node * 1_000 + shelf)),
         labels,
@@ -19,7 +19,7 @@ fn spot(node: usize, shelf: usize, labels: Labels) -> Spot {
 }
 
 /// Nodes with the given numbers of shelves.
-fn plain(shelves: &[usize]) -> Vec<Spot> {
+fn plain(shelves: &[usize]) -> Vec<ShelfSite> {
     let on = |(node, count): (usize, &usize)| (0..*count).map(move |shelf| spot(node, shelf, Labels::default()));
     shelves.iter().enumerate().flat_map(on).collect()
 }
@@ -31,7 +31,7 @@ fn rack(name: usize) -> Labels {
     }
 }
 
-fn placed(spots: &[Spot], groups: u32, replication: usize) -> Vec<GroupPlan> {
+fn placed(spots: &[ShelfSite], groups: u32, replication: usize) -> Vec<GroupPlan> {
     place(spots, groups, replication, &mut ReplicaId(1))
 }
 
@@ -40,7 +40,7 @@ fn voters(group: &GroupPlan) -> impl Iterator<Item = ReplicaPlace> {
 }
 
 /// How many replicas each shelf of `spots` has.
-fn loads(spots: &[Spot], plans: &[GroupPlan]) -> Vec<usize> {
+fn loads(spots: &[ShelfSite], plans: &[GroupPlan]) -> Vec<usize> {
     let all: Vec<ShelfId> = plans
         .iter()
         .flat_map(GroupPlan::assignments)
@@ -113,7 +113,7 @@ proptest! {
             .prop_shuffle(),
         groups in 1_u32..30,
     ) {
-        let spots: Vec<Spot> = nodes.iter().enumerate().map(|(node, name)| spot(node, 0, rack(*name))).collect();
+        let spots: Vec<ShelfSite> = nodes.iter().enumerate().map(|(node, name)| spot(node, 0, rack(*name))).collect();
         for group in placed(&spots, groups, 3).iter().skip(1) {
             let used: BTreeSet<&Option<String>> = voters(group)
                 .filter_map(|voter| spots.iter().find(|spot| spot.shelf == voter.shelf))
@@ -176,7 +176,7 @@ fn the_next_replica_of_a_group_goes_beside_the_others_by_the_same_rules() {
     let spots = plain(&[2, 2, 2]);
     let shelf = |node: usize, shelf: usize| spots[node * 2 + shelf].shelf;
     let beside = [shelf(0, 0), shelf(1, 0)];
-    let place = |carried: &dyn Fn(ShelfId) -> u64, may_take: &dyn Fn(&Spot) -> bool| {
+    let place = |carried: &dyn Fn(ShelfId) -> u64, may_take: &dyn Fn(&ShelfSite) -> bool| {
         place_one(&spots, carried, &beside, None, may_take)
     };
     // Another node comes first, then its less loaded shelf.
@@ -186,7 +186,7 @@ fn the_next_replica_of_a_group_goes_beside_the_others_by_the_same_rules() {
         Some(shelf(2, 1))
     );
     // A node that already has a replica is acceptable as a fallback. Such a shelf is not.
-    let third_is_down = |spot: &Spot| spot.node != spots[4].node;
+    let third_is_down = |spot: &ShelfSite| spot.node != spots[4].node;
     assert_eq!(place(&|_| 5, &third_is_down), Some(shelf(0, 1)));
     assert_eq!(place(&|_| 5, &|spot| beside.contains(&spot.shelf)), None);
     // The lost replica's shelf may still hold bodies, but that does not justify sharing a node.

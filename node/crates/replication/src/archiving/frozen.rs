@@ -11,7 +11,7 @@ use super::position_of;
 use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX};
 use crate::raft::level::level_of;
 use crate::raft::machine::Machine;
-use crate::raft::pace::in_turn;
+use crate::raft::pace::run_throttled;
 use crate::types::TokioTypes;
 
 /// A consistent snapshot of a group's state. Reads share the shelf's transfer throttle and yield to user traffic.
@@ -69,7 +69,7 @@ impl Frozen {
             })?;
             Ok(((rows, next), bytes))
         };
-        let (rows, next) = in_turn::<TokioTypes, _>(self.machine.store().shelf(), read).await?;
+        let (rows, next) = run_throttled::<TokioTypes, _>(self.machine.store().shelf(), read).await?;
         match next {
             Some(next) => self.next_row = next,
             None => self.let_go_of_rows().await?,

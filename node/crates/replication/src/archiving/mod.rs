@@ -14,7 +14,7 @@ use shelf::{ShelfError, StateView};
 
 pub use self::frozen::Frozen;
 pub use self::replay::{Loading, Replay, ReplayError};
-pub use self::seed::{Refounding, Seeding};
+pub use self::seed::{Rebootstrap, Seeding};
 pub use self::tap::{Committed, Tap, TapError};
 use crate::limits::TERMS_SKIPPED;
 use crate::raft::machine::Machine;

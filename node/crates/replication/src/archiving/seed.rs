@@ -1,7 +1,7 @@
 //! Seeds a group's replicas in a new cluster with a past state. `docs/developer/backup.md` has the steps.
 //!
 //! Invariants
-//! - The same state and the same [`Refounding`] give the same bytes, on every machine.
+//! - The same state and the same [`Rebootstrap`] give the same bytes, on every machine.
 //! - The log continues after the past state, so no blob id is reused. Its term is one that the old group cannot have reached.
 //! - A replica's vote is written last. A replica with a vote is complete, and one without has promised nothing.
 
@@ -25,7 +25,7 @@ use crate::types::{
 const TAG: &[u8] = b"seed";
 
 /// The first entries that a group applies in a new cluster.
-pub struct Refounding {
+pub struct Rebootstrap {
     /// Its new replicas. The first voter counts as the leader that wrote these entries.
     pub members: GroupPlan,
     /// The level that the commands need. A higher current level is kept.
@@ -36,7 +36,7 @@ pub struct Refounding {
     pub commands: Vec<Bytes>,
 }
 
-impl Refounding {
+impl Rebootstrap {
     fn payloads(self, term: u64) -> Result<Vec<Payload>, ReplayError> {
         let GroupPlan { voters, learners, .. } = self.members;
         let ids: BTreeSet<_> = voters.iter().map(|(id, _)| *id).collect();
@@ -74,7 +74,7 @@ impl Replay {
     ///
     /// # Errors
     /// [`ReplayError::Unfit`] if there is no voter, or a shelf error.
-    pub async fn refound(&mut self, first: Refounding) -> Result<Vec<Bytes>, ReplayError> {
+    pub async fn refound(&mut self, first: Rebootstrap) -> Result<Vec<Bytes>, ReplayError> {
         let Some(&(node_id, _)) = first.members.voters.first() else {
             return Err(ReplayError::Unfit("the group's plan has no voter".to_owned()));
         };

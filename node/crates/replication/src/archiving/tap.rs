@@ -11,7 +11,7 @@ use super::{Frozen, entry_id, position_of};
 use crate::api::ReadError;
 use crate::limits::{COPY_BYTES_MAX, READ_BYTES_MAX};
 use crate::raft::machine::Machine;
-use crate::raft::pace::in_turn;
+use crate::raft::pace::run_throttled;
 use crate::raft::pieces::whole;
 use crate::raft::state_rows::damaged_row;
 use crate::record::Record;
@@ -157,7 +157,7 @@ impl Tap {
     /// [`TapError::Purged`] if the log could not be pinned for long enough, [`TapError::Unreachable`], or a shelf error.
     pub async fn blobs(&self, of: &Frozen, blobs: &[LogIndex]) -> Result<Vec<(LogIndex, Option<Bytes>)>, TapError> {
         let (store, wanted) = (self.machine.store().clone(), blobs.to_vec());
-        let read = in_turn::<TokioTypes, _>(self.machine.store().shelf(), move || {
+        let read = run_throttled::<TokioTypes, _>(self.machine.store().shelf(), move || {
             let (mut read, mut bytes) = (Vec::new(), 0);
             for index in wanted {
                 let record = whole(store.shelf().label(), store.blob(index))?;

@@ -35,7 +35,7 @@ impl<C: GroupTypes> Default for ClockWatch<C> {
 
 impl<C: GroupTypes> Groups<C> {
     /// Checks the clock once, and gives up leadership if it is skewed.
-    pub(super) fn keep_to_the_clock(&self, watch: &mut ClockWatch<C>) {
+    pub(super) fn check_clock(&self, watch: &mut ClockWatch<C>) {
         let status = self.peers.timeline().status();
         tell(watch.before, status);
         let was_off = std::mem::replace(&mut watch.before, status).is_off;

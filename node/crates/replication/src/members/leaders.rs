@@ -46,7 +46,7 @@ pub(super) async fn mend<C: GroupTypes>(groups: Weak<Groups<C>>) {
     loop {
         let Some(groups) = groups.upgrade() else { return };
         let known = groups.peers.health().clone();
-        groups.keep_to_the_clock(&mut clock);
+        groups.check_clock(&mut clock);
         let orphans = groups.orphans();
         due.retain(|group, _| orphans.contains_key(group));
         for (group, rank) in orphans {
@@ -56,9 +56,9 @@ pub(super) async fn mend<C: GroupTypes>(groups: Weak<Groups<C>>) {
             }
             *due = C::now() + retry;
             let groups = groups.clone();
-            drop(C::spawn(async move { groups.lead_anew(group).await }));
+            drop(C::spawn(async move { groups.fail_over(group).await }));
         }
-        let news = groups.peers.wait_for_news(&known);
+        let news = groups.peers.wait_for_change(&known);
         let _ = C::timeout(Duration::from_millis(LIVENESS_MS), news).await;
     }
 }
@@ -101,7 +101,7 @@ impl<C: GroupTypes> Groups<C> {
         orphans
     }
 
-    async fn lead_anew(&self, group: GroupId) {
+    async fn fail_over(&self, group: GroupId) {
         let health = self.peers.health().clone();
         let Some(replica) = self.replicas.of_group(group).into_iter().next() else {
             return;

@@ -27,7 +27,7 @@ use crate::types::GroupTypes;
 
 pub use self::compare::Comparison;
 pub use self::recovery::{RecoveryError, Survivor};
-pub use self::steps::{MendError, Mending};
+pub use self::steps::{MemberChangeError, MemberProgress};
 
 /// The groups that have replicas on this node.
 pub(crate) struct Groups<C: GroupTypes> {

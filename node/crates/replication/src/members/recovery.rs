@@ -170,11 +170,11 @@ impl<C: GroupTypes> Groups<C> {
     ///
     /// # Errors
     /// Its shelf fails, or it does not restart.
-    pub(crate) async fn go_on_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
+    pub(crate) async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
         let copy = self.replicas.copy(survivor.replica);
         let copy = copy.ok_or(RecoveryError::NotHere(survivor.group))?;
         self.replicas.end(survivor.replica).await;
-        let first = copy.app.first_when_alone(survivor.replica);
+        let first = copy.app.first_after_recovery(survivor.replica);
         let first = first.map(|payload| (payload, self.peers.timeline().stamp_ms()));
         let written = stand_alone(&copy.store, copy.place, first).await;
         // If the write failed, restore the replica's previous status.

@@ -23,7 +23,7 @@ use crate::types::{GroupTypes, Membership, ReplicaPlace, StoredMembership};
 
 /// The progress of a membership reconciliation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Mending {
+pub enum MemberProgress {
     /// Another node leads the group and is responsible.
     Elsewhere,
     /// A step was taken, or the leader is waiting.
@@ -36,7 +36,7 @@ pub enum Mending {
 
 /// Why a membership step failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum MendError {
+pub enum MemberChangeError {
     /// The group did not accept it. A later retry may succeed.
     #[error("group {group} did not change its members: {reason}")]
     NotTaken {
@@ -122,26 +122,26 @@ pub(super) async fn commit<C: GroupTypes>(
     change: openraft::ChangeMembers<ReplicaId, ReplicaPlace>,
     retain: bool,
     based_on: &StoredMembership,
-) -> Result<(), MendError> {
+) -> Result<(), MemberChangeError> {
     let group = leader.group();
     tracing::info!(%group, ?change, "changing the group's members");
     let changed = leader.change_members(change, retain, *based_on.log_id());
     let outcome = C::timeout(Duration::from_millis(MEMBERS_MS), changed).await;
     let outcome = outcome.unwrap_or_else(|_| Err("it is not committed yet".to_owned()));
-    outcome.map_err(|reason| MendError::NotTaken { group, reason })
+    outcome.map_err(|reason| MemberChangeError::NotTaken { group, reason })
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// See [`crate::Replicator::mend_members`].
-    pub(crate) async fn mend_members(
+    /// See [`crate::Replicator::reconcile_members`].
+    pub(crate) async fn reconcile_members(
         &self,
         group: GroupId,
         wanted: &Members,
         is_current: impl Future<Output = bool>,
-    ) -> Result<Mending, MendError> {
+    ) -> Result<MemberProgress, MemberChangeError> {
         self.changing_votes().remove(&group);
         let Some(leader) = self.replicas.leader_of(group) else {
-            return Ok(Mending::Elsewhere);
+            return Ok(MemberProgress::Elsewhere);
         };
         let based_on = leader.membership();
         let now = based_on.membership();
@@ -153,29 +153,29 @@ impl<C: GroupTypes> Groups<C> {
                 // A leader that has removed itself transfers leadership a moment later. `Done` would get it stopped before that.
                 let is_member = now.get_node(&leader.id()).is_some();
                 return Ok(if is_committed && is_member {
-                    Mending::Done
+                    MemberProgress::Done
                 } else {
-                    Mending::UnderWay
+                    MemberProgress::UnderWay
                 });
             }
-            Step::Wait => return Ok(Mending::UnderWay),
+            Step::Wait => return Ok(MemberProgress::UnderWay),
             Step::TakeIn(nodes) => openraft::ChangeMembers::AddNodes(nodes),
             Step::LetGo(nodes) => openraft::ChangeMembers::RemoveNodes(nodes),
             Step::Vote(voters) => {
                 let voting: BTreeSet<_> = based_on.membership().voter_ids().collect();
                 let new: Vec<_> = voters.difference(&voting).copied().collect();
                 if !new.is_empty() && !self.are_complete(&leader, &new).await? {
-                    return Ok(Mending::UnderWay);
+                    return Ok(MemberProgress::UnderWay);
                 }
                 // A joint change is finished without the directory.
                 if now.get_joint_config().last() != Some(&voters) && !is_current.await {
-                    return Ok(Mending::UnderWay);
+                    return Ok(MemberProgress::UnderWay);
                 }
                 openraft::ChangeMembers::ReplaceAllVoters(voters)
             }
         };
         commit(&leader, change, false, &based_on).await?;
-        Ok(Mending::UnderWay)
+        Ok(MemberProgress::UnderWay)
     }
 
     /// See [`crate::Replicator::caught_up`].
@@ -185,7 +185,7 @@ impl<C: GroupTypes> Groups<C> {
     }
 
     /// Whether the replicas have all committed entries and the same state.
-    pub(super) async fn are_complete(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MendError> {
+    pub(super) async fn are_complete(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MemberChangeError> {
         let status = leader.status();
         let near = near(&status);
         let is_near = |id| near.contains(id);
@@ -197,22 +197,22 @@ impl<C: GroupTypes> Groups<C> {
         }
         let group = leader.group();
         let comparison = self.compare_members(leader).await;
-        let comparison = comparison.map_err(|reason| MendError::NotTaken { group, reason })?;
+        let comparison = comparison.map_err(|reason| MemberChangeError::NotTaken { group, reason })?;
         if !comparison.is_finished() {
             return Ok(false);
         }
         if !comparison.is_comparable() {
             let reason = "its replicas are at different levels, and cannot be compared".to_owned();
-            return Err(MendError::NotTaken { group, reason });
+            return Err(MemberChangeError::NotTaken { group, reason });
         }
         if !comparison.is_equal() {
-            return Err(MendError::Differ { group, comparison });
+            return Err(MemberChangeError::Differ { group, comparison });
         }
         let answered = |id: &ReplicaId| comparison.digests.contains_key(id);
         match answered(&leader.id()) && new.iter().all(answered) {
             true => Ok(true),
             // An error prevents an immediate retry, which would make all replicas read their whole state again.
-            false => Err(MendError::NotTaken {
+            false => Err(MemberChangeError::NotTaken {
                 group,
                 reason: "a new member did not report its digest".to_owned(),
             }),

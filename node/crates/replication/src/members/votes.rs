@@ -7,7 +7,7 @@ use openraft::ChangeMembers;
 use placement::WantedVotes;
 
 use super::steps::commit;
-use super::{Groups, MendError, Mending};
+use super::{Groups, MemberChangeError, MemberProgress};
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Groups<C> {
@@ -17,9 +17,9 @@ impl<C: GroupTypes> Groups<C> {
         group: GroupId,
         wanted: &WantedVotes,
         is_current: impl Future<Output = bool>,
-    ) -> Result<Mending, MendError> {
+    ) -> Result<MemberProgress, MemberChangeError> {
         let Some(leader) = self.replicas.leader_of(group) else {
-            return Ok(Mending::Elsewhere);
+            return Ok(MemberProgress::Elsewhere);
         };
         self.changing_votes().insert(group);
         let based_on = leader.membership();
@@ -31,7 +31,7 @@ impl<C: GroupTypes> Groups<C> {
             [voters] if *voters == target || wanted.change.is_called_off => {
                 // A no-op entry proves that this replica still leads, and invalidates other leaders' pending decisions.
                 commit(&leader, ChangeMembers::AddNodes(BTreeMap::new()), true, &based_on).await?;
-                return Ok(Mending::Voting(wanted.change.number, voters.clone()));
+                return Ok(MemberProgress::Voting(wanted.change.number, voters.clone()));
             }
             [_, new] => (new.clone(), false),
             _ => (target, true),
@@ -43,13 +43,13 @@ impl<C: GroupTypes> Groups<C> {
             leader
                 .hand_over(|place| !stays(place) || begins && is_unfit(place))
                 .await;
-            return Ok(Mending::UnderWay);
+            return Ok(MemberProgress::UnderWay);
         }
         let is_present = voters.iter().all(|id| now.get_node(id).is_some());
         if begins {
             let all: Vec<_> = voters.iter().copied().collect();
             if is_present && !self.are_complete(&leader, &all).await? || !is_current.await {
-                return Ok(Mending::UnderWay);
+                return Ok(MemberProgress::UnderWay);
             }
         }
         let change = match is_present {
@@ -57,6 +57,6 @@ impl<C: GroupTypes> Groups<C> {
             false => ChangeMembers::AddNodes(places),
         };
         commit(&leader, change, true, &based_on).await?;
-        Ok(Mending::UnderWay)
+        Ok(MemberProgress::UnderWay)
     }
 }

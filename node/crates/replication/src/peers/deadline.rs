@@ -46,13 +46,13 @@ impl<C: GroupTypes> Deadline<C> {
 
 /// Retry backoff. Each delay is about a quarter of the time so far, so a caller resumes soon after a new leader is elected.
 /// Delays are capped, and jittered by half so that callers that fail together do not retry together.
-pub(crate) struct Pauses {
+pub(crate) struct Backoff {
     next_ms: u64,
     /// The jitter seed, different for every caller.
     seed: u64,
 }
 
-impl Pauses {
+impl Backoff {
     pub(crate) fn new(seed: u64) -> Self {
         Self {
             next_ms: RETRY_MS_MIN,
@@ -84,7 +84,7 @@ mod tests {
 
     #[test]
     fn pauses_grow_to_their_bound_and_differ_between_callers() {
-        let mut pauses = Pauses::new(1);
+        let mut pauses = Backoff::new(1);
         let taken: Vec<_> = (0..40).map(|_| pauses.next()).collect();
         assert!(taken[0] <= Duration::from_millis(RETRY_MS_MIN));
         assert!(taken.iter().all(|pause| *pause <= Duration::from_millis(RETRY_MS_MAX)));
@@ -93,7 +93,7 @@ mod tests {
                 .iter()
                 .all(|pause| *pause >= Duration::from_millis(RETRY_MS_MAX / 2))
         );
-        let mut other = Pauses::new(2);
+        let mut other = Backoff::new(2);
         assert_ne!(taken, (0..40).map(|_| other.next()).collect::<Vec<_>>());
     }
 }

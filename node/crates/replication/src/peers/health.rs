@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{NodeId, ShelfId, Votes, is_majority};
-use placement::{Condition, Drain, Room, Spot};
+use placement::{Condition, Drain, Room, ShelfSite};
 
 use crate::types::ReplicaPlace;
 
@@ -60,7 +60,11 @@ impl Health {
     }
 
     /// The condition of each of the `spots`, for the planner.
-    pub fn conditions(&self, spots: &[Spot], drain: impl Fn(ShelfId) -> Option<Drain>) -> BTreeMap<ShelfId, Condition> {
+    pub fn conditions(
+        &self,
+        spots: &[ShelfSite],
+        drain: impl Fn(ShelfId) -> Option<Drain>,
+    ) -> BTreeMap<ShelfId, Condition> {
         let condition = |place| Condition {
             is_away: self.is_bad(place),
             is_unfit: self.is_unfit(place),

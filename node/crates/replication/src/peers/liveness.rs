@@ -23,7 +23,7 @@ impl<C: GroupTypes> Peers<C> {
     }
 
     /// Encodes this node's liveness frame.
-    fn signs_of_life(&self, health: &Health) -> Bytes {
+    fn liveness_frame(&self, health: &Health) -> Bytes {
         let short_of_room = health.short_of_room.get(&self.node).into_iter().flatten();
         let unfit_shelves = health.unfit_shelves.get(&self.node).into_iter().flatten();
         let row = RequestRow::Liveness {
@@ -66,7 +66,7 @@ async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, wanted: Weak<
         if wanted.strong_count() == 0 {
             return peers.forget(node);
         }
-        let told = peers.signs_of_life(&peers.health());
+        let told = peers.liveness_frame(&peers.health());
         let (sent, sent_ms) = (C::now(), peers.timeline.mono_ms());
         if let Ok(reply) = peers.call(node, Class::Vote, told.clone(), dead_after).await {
             match &silences {
@@ -93,7 +93,7 @@ async fn watch<C: GroupTypes>(peers: Weak<Peers<C>>, node: NodeId, wanted: Weak<
             }
         }
         // Report a shelf failure immediately, because failover of its groups depends on it.
-        let news = peers.health.wait_for(|health| peers.signs_of_life(health) != told);
+        let news = peers.health.wait_for(|health| peers.liveness_frame(health) != told);
         let _ = C::timeout(Duration::from_millis(LIVENESS_MS), news).await;
     }
 }

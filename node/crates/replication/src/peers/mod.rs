@@ -40,7 +40,7 @@ use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;
 
 pub use self::clock::{Clock, ClockStatus, SystemClock};
-pub(crate) use self::deadline::{Deadline, Pauses};
+pub(crate) use self::deadline::{Backoff, Deadline};
 pub use self::health::Health;
 
 /// Sends requests to the cluster's nodes, and tracks their health and clocks.
@@ -145,7 +145,7 @@ impl<C: GroupTypes> Peers<C> {
     }
 
     /// Waits until the health differs from `known`. Cancel safe.
-    pub(crate) async fn wait_for_news(&self, known: &Health) {
+    pub(crate) async fn wait_for_change(&self, known: &Health) {
         self.health.wait_for(|health| health != known).await;
     }
 

@@ -217,7 +217,7 @@ impl Server {
             let Ok((send, recv)) = stream else { return };
             let server = self.clone();
             let gate = gate.clone();
-            let at_work = AtWork::begin(self.at_work.clone());
+            let at_work = RequestGuard::begin(self.at_work.clone());
             // The number of tasks is bounded by the streams that the peer may open.
             tokio::spawn(async move {
                 let _at_work = at_work;
@@ -236,23 +236,23 @@ impl Server {
                 tracing::debug!(%from, class = label(class), ?code, "request refused");
                 metrics::counter!("holdfast_transport_refused_requests_total", "class" => label(class)).increment(1);
                 let _ = recv.stop(code.number());
-                answer.break_off(code);
+                answer.reset_stream(code);
                 return;
             }
         };
         let handled = self.handler.handle(from, admitted.request);
         let Ok(reply) = timeout_at(admitted.deadline, handled).await else {
-            answer.break_off(Code::TimedOut);
+            answer.reset_stream(Code::TimedOut);
             return;
         };
         if reply.len() > limits.reply_bytes_max {
             tracing::warn!(to = %from, class = label(class), bytes = reply.len(), "reply over the limit");
-            answer.break_off(Code::ReplyTooLarge);
+            answer.reset_stream(Code::ReplyTooLarge);
             return;
         }
         let deadline = admitted.deadline;
         if timeout_at(deadline, answer.write(reply)).await.is_err() {
-            answer.break_off(Code::TimedOut);
+            answer.reset_stream(Code::TimedOut);
             return;
         }
         drop(admitted.share);
@@ -373,7 +373,7 @@ impl Answer {
         let _ = self.send.finish();
     }
 
-    fn break_off(&mut self, code: Code) {
+    fn reset_stream(&mut self, code: Code) {
         self.done = true;
         let _ = self.send.reset(code.number());
     }
@@ -382,24 +382,24 @@ impl Answer {
 impl Drop for Answer {
     fn drop(&mut self) {
         if !self.done {
-            self.break_off(Code::Failed);
+            self.reset_stream(Code::Failed);
         }
     }
 }
 
 /// A guard that counts one request as in progress.
-struct AtWork {
+struct RequestGuard {
     count: watch::Sender<usize>,
 }
 
-impl AtWork {
+impl RequestGuard {
     fn begin(count: watch::Sender<usize>) -> Self {
         count.send_modify(|count| *count += 1);
         Self { count }
     }
 }
 
-impl Drop for AtWork {
+impl Drop for RequestGuard {
     fn drop(&mut self) {
         self.count.send_modify(|count| *count = count.saturating_sub(1));
     }

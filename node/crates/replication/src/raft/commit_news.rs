@@ -56,7 +56,7 @@ impl Followers {
 }
 
 /// Filters a leader's requests to one follower. Drops commit-only requests that the next request soon supersedes.
-pub(crate) fn sparing<C: GroupTypes>(
+pub(crate) fn coalesce_commits<C: GroupTypes>(
     group: GroupId,
     followers: Followers,
     requests: BoxStream<'static, AppendEntriesRequest<C>>,
@@ -89,7 +89,7 @@ pub(crate) fn sparing<C: GroupTypes>(
 
 /// The commit index that a follower knows, and the one that it has passed to openraft.
 #[derive(Default)]
-pub(crate) struct Heard {
+pub(crate) struct CommitTracker {
     leader: Option<Vote>,
     known: Option<LogId>,
     told: Option<LogId>,
@@ -99,7 +99,7 @@ pub(crate) struct Heard {
     wanted: u64,
 }
 
-impl Heard {
+impl CommitTracker {
     /// Records a leader's request and rewrites its commit index to the one due to openraft now. Returns whether a pause starts.
     pub(crate) fn by_request<C: GroupTypes>(&mut self, request: &mut AppendEntriesRequest<C>) -> bool {
         // A later leader's commit index must not appear in this leader's request: openraft would commit the wrong entries.
@@ -189,7 +189,7 @@ mod tests {
     /// The requests that pass the filter.
     async fn sent(group: GroupId, requests: &[(usize, u64)]) -> Vec<(usize, u64)> {
         let requests: Vec<_> = requests.iter().copied().map(request).collect();
-        let sent = sparing::<TokioTypes>(group, Followers::default(), stream::iter(requests).boxed());
+        let sent = coalesce_commits::<TokioTypes>(group, Followers::default(), stream::iter(requests).boxed());
         let told = |request: AppendEntriesRequest<TokioTypes>| {
             let committed = request.leader_commit.expect("each says it");
             (request.entries.len(), committed.index)
@@ -212,7 +212,7 @@ mod tests {
         for (has, looks) in [(5, 1), (6, COMMIT_NEWS_LOOKS)] {
             other.store(has, Ordering::Relaxed);
             let requests = stream::iter([request((0, 6))]).chain(stream::pending());
-            let mut sent = sparing::<TokioTypes>(GROUP, followers.clone(), requests.boxed());
+            let mut sent = coalesce_commits::<TokioTypes>(GROUP, followers.clone(), requests.boxed());
             let began = Instant::now();
             assert!(sent.next().await.is_some_and(|request| request.entries.is_empty()));
             let looked = began.elapsed().as_millis() / u128::from(COMMIT_NEWS_LOOK_MS);
@@ -239,7 +239,7 @@ mod tests {
     }
 
     /// The commit index that openraft gets for such a request, and whether a pause starts.
-    fn told(heard: &mut Heard, committed: u64) -> (u64, bool) {
+    fn told(heard: &mut CommitTracker, committed: u64) -> (u64, bool) {
         let mut request = request((1, committed));
         let begins = heard.by_request(&mut request);
         (request.leader_commit.map_or(0, |committed| committed.index), begins)
@@ -247,7 +247,7 @@ mod tests {
 
     #[test]
     fn a_follower_applies_at_once_after_a_pause_and_together_what_comes_in_one() {
-        let mut heard = Heard::default();
+        let mut heard = CommitTracker::default();
         assert_eq!(
             [5, 6].map(|committed| told(&mut heard, committed)),
             [(5, true), (5, false)]
@@ -262,7 +262,7 @@ mod tests {
 
     #[test]
     fn what_somebody_waits_for_is_applied_at_once() {
-        let mut heard = Heard::default();
+        let mut heard = CommitTracker::default();
         told(&mut heard, 5);
         assert_eq!(heard.want(7), None, "nothing is known of it");
         assert_eq!([6, 7, 8].map(|committed| told(&mut heard, committed).0), [6, 7, 7]);
@@ -272,7 +272,7 @@ mod tests {
 
     #[test]
     fn what_a_later_leader_has_committed_never_comes_from_an_earlier_one() {
-        let mut heard = Heard::default();
+        let mut heard = CommitTracker::default();
         told(&mut heard, 5);
         let later = LeaderId { term: 2, ..LEADER };
         let committed = LogId {

@@ -230,7 +230,10 @@ fn a_vote_is_given_only_once_it_is_synced() {
     let (FromZero(mut log), _machine) = stores(&shelf);
     let vote = Vote::new(1, ReplicaId(1));
     let mut saved = pin!(RaftLogStorage::<TokioTypes>::save_vote(&mut log, &vote));
-    assert!(saved.as_mut().now_or_never().is_none(), "an unsynced vote would not survive a power cut");
+    assert!(
+        saved.as_mut().now_or_never().is_none(),
+        "an unsynced vote would not survive a power cut"
+    );
     shelf.pump();
     let saved = saved.now_or_never().expect("it is synced");
     saved.expect("the shelf is well");

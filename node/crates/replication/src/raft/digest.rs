@@ -48,7 +48,7 @@ impl Digest {
             page += key.len() + value.len();
             if page >= DIGEST_PAGE_BYTES {
                 page = 0;
-                outcome = shelf.give_way();
+                outcome = shelf.yield_to_foreground();
             }
             match outcome {
                 Ok(()) => ControlFlow::Continue(()),
@@ -62,11 +62,11 @@ impl Digest {
 
 /// A replica's recent and pending digests.
 #[derive(Default)]
-pub(crate) struct Digests(Watched<VecDeque<(LogIndex, Taking)>>);
+pub(crate) struct Digests(Watched<VecDeque<(LogIndex, DigestStatus)>>);
 
 /// The status of a digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Taking {
+pub(crate) enum DigestStatus {
     /// Queued or being computed.
     UnderWay,
     Taken(Digest),
@@ -78,7 +78,7 @@ impl Digests {
     /// Registers a pending digest at `index`.
     pub(crate) fn begin(&self, index: LogIndex) {
         self.0.modify(|kept| {
-            kept.push_back((index, Taking::UnderWay));
+            kept.push_back((index, DigestStatus::UnderWay));
             kept.drain(..kept.len().saturating_sub(DIGESTS_KEPT));
             true
         });
@@ -91,10 +91,10 @@ impl Digests {
             return;
         }
         let taken = match Digest::of(view, level, shelf) {
-            Ok(digest) => Taking::Taken(digest),
+            Ok(digest) => DigestStatus::Taken(digest),
             Err(error) => {
                 tracing::info!(%index, %error, "failed to compute a digest");
-                Taking::Failed
+                DigestStatus::Failed
             }
         };
         self.0.modify(|kept| {
@@ -104,18 +104,18 @@ impl Digests {
     }
 
     /// The status of the digest at `index`, or `None` if it is not cached.
-    pub(crate) fn at(&self, index: LogIndex) -> Option<Taking> {
+    pub(crate) fn at(&self, index: LogIndex) -> Option<DigestStatus> {
         let kept = self.0.borrow();
         kept.iter().find(|(at, _)| *at == index).map(|(_, taking)| *taking)
     }
 
     /// Waits until the digest at `index` is computed, or never will be.
     pub(crate) async fn wait_for(&self, index: LogIndex) {
-        let is_over = |kept: &VecDeque<(LogIndex, Taking)>| {
+        let is_over = |kept: &VecDeque<(LogIndex, DigestStatus)>| {
             let mut later = kept.iter().filter(|(at, _)| *at >= index);
             later
                 .next()
-                .is_some_and(|(at, taking)| *at > index || *taking != Taking::UnderWay)
+                .is_some_and(|(at, taking)| *at > index || *taking != DigestStatus::UnderWay)
         };
         self.0.wait_for(is_over).await;
     }

@@ -162,12 +162,12 @@ impl LogStore {
     async fn checked_blob(&self, index: LogIndex, read: Option<Bytes>) -> Result<Bytes, io::Error> {
         match pieces::whole(self.shelf().label(), Ok(read)).map_err(io_error)? {
             Some(record) => Ok(record),
-            None => self.fetch_and_mend(index).await,
+            None => self.fetch_and_repair(index).await,
         }
     }
 
     /// Fetches a missing or damaged blob from another replica and repairs the local copy. If no replica has it, the blob is lost.
-    pub(crate) async fn fetch_and_mend(&self, index: LogIndex) -> Result<Bytes, io::Error> {
+    pub(crate) async fn fetch_and_repair(&self, index: LogIndex) -> Result<Bytes, io::Error> {
         let (group, replica) = (self.store.group(), self.store.id());
         tracing::warn!(%group, %replica, %index, "blob is missing or damaged here, asking another replica");
         let fetched = self.source.fetch(index).await;
@@ -175,7 +175,7 @@ impl LogStore {
         let Some(record) = fetched.filter(|record| piece::verify(record).is_ok()) else {
             // An entry that is not yet applied may still have to reach a majority, so it cannot be declared lost.
             let is_applied =
-                move || Ok(state_rows::held_state(&store)? >= Some(index) && store.keep_lost(index).is_ok());
+                move || Ok(state_rows::held_state(&store)? >= Some(index) && store.quarantine_lost(index).is_ok());
             if !self.run_io(is_applied).await.map_err(io_error)? {
                 let text = format!("blob {index} of replica {replica} is damaged, and no other replica has it yet");
                 return Err(io::Error::new(io::ErrorKind::InvalidData, text));

@@ -18,12 +18,12 @@ use openraft::storage::{
     ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta,
 };
 use openraft::{EntryPayload, OptionalSend};
-use shelf::{ErrorClass, Gathered, KeyRange, ReplicaStore, ShelfError, Staging, StateEvent, StateTxn, StateView};
+use shelf::{ErrorClass, KeyRange, ReplicaStore, ShelfError, StagedSnapshot, Staging, StateEvent, StateTxn, StateView};
 
 use super::digest::Digests;
 use super::feed::FeedHub;
 use super::level::{level_of, take_up};
-use super::sessions::{self, Known, Session};
+use super::sessions::{self, Session, SessionLookup};
 use super::snapshot::Transfers;
 use super::state_rows::{self, StateRowError};
 use super::{durably, io_error};
@@ -45,7 +45,7 @@ pub(crate) enum GroupSnapshot {
     /// A replica's state and blobs when the snapshot was built, and that replica.
     View(StateView, Machine),
     /// Fully staged beside the current state of the replica that will install it.
-    Staged(Gathered),
+    Staged(StagedSnapshot),
 }
 
 /// The state of one replica. Cheap to clone.
@@ -167,7 +167,7 @@ impl Machine {
 
     /// Applies the next entries and notifies their waiters directly. Otherwise openraft's tasks would be woken before them.
     /// Blocks on the disk.
-    fn apply_and_tell<C: GroupTypes>(
+    fn apply_and_notify<C: GroupTypes>(
         &self,
         entries: &[Entry],
         responders: Vec<Option<ApplyResponder<C>>>,
@@ -210,7 +210,7 @@ impl Machine {
         outcomes: &mut Vec<RequestOutcome>,
         events: &mut Vec<StateEvent>,
     ) -> Result<usize, ShelfError> {
-        let _turn = self.store.state_turn();
+        let _turn = self.store.lock_state();
         let view = self.store.state_view()?;
         self.expect_new(&view, entries[0].log_id.index)?;
         let mut txn = StateTxn::new(&view, LogIndex(entries[0].log_id.index));
@@ -266,7 +266,7 @@ impl Machine {
         drop(
             self.store
                 .shelf()
-                .run_aside(move || digests.take(index, level, &view, &shelf)),
+                .run_background(move || digests.take(index, level, &view, &shelf)),
         );
         Ok(())
     }
@@ -306,8 +306,8 @@ impl Machine {
                 RequestOutcome::Nothing
             }
             CommandKind::App => match sessions::look_up(txn, &command.request)? {
-                Known::Done(outcome) => outcome,
-                Known::New(session) => {
+                SessionLookup::Done(outcome) => outcome,
+                SessionLookup::New(session) => {
                     let at = AppliedAt {
                         group: self.store.group(),
                         index: LogIndex(index),
@@ -372,7 +372,7 @@ impl Machine {
     }
 
     /// Stages another replica's view beside the current state. Blocks on the disk.
-    fn gather(&self, tag: &[u8], view: &StateView) -> Result<Gathered, ShelfError> {
+    fn gather(&self, tag: &[u8], view: &StateView) -> Result<StagedSnapshot, ShelfError> {
         self.store.forget_staged()?;
         let staging = self.store.stage(tag)?;
         copy_state(view, &staging)?;
@@ -442,7 +442,7 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
             let batch = iter::once(first).chain(ready).take(APPLY_ENTRIES_MAX);
             let (entries, responders): (Vec<_>, Vec<_>) = batch.collect::<io::Result<_>>()?;
             let machine = self.clone();
-            let apply = move || machine.apply_and_tell(&entries, responders);
+            let apply = move || machine.apply_and_notify(&entries, responders);
             self.store.shelf().run_io(apply).await.map_err(io_error)?;
         }
         Ok(())
@@ -538,7 +538,7 @@ mod tests {
         let shelf = Shelf::simulated(disk.open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
         let machine = Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
-        let apply = |index| machine.apply_and_tell::<TokioTypes>(&[blank(index)], vec![None]);
+        let apply = |index| machine.apply_and_notify::<TokioTypes>(&[blank(index)], vec![None]);
         apply(1).unwrap();
         disk.set_faults(MemFaults {
             fail_writes: Some(ErrorClass::Full),
@@ -580,7 +580,7 @@ mod tests {
             let shelf = || Shelf::simulated(disk.open()).unwrap();
             let open = |store| Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
             let machine = open(shelf().create_replica(ReplicaId(1), group).unwrap());
-            machine.apply_and_tell::<TokioTypes>(&[blank(1)], vec![None]).unwrap();
+            machine.apply_and_notify::<TokioTypes>(&[blank(1)], vec![None]).unwrap();
             disk.crash(Crash::LoseUnsynced);
             let machine = open(shelf().replica(ReplicaId(1)).unwrap());
             assert_eq!(*machine.applied().borrow(), Token(kept));

@@ -205,7 +205,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
     where
         S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
     {
-        let spared = commit_news::sparing::<C>(self.log.group(), self.followers.clone(), Box::pin(input));
+        let spared = commit_news::coalesce_commits::<C>(self.log.group(), self.followers.clone(), Box::pin(input));
         stream_append_sequential(self, spared, option)
     }
 

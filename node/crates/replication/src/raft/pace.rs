@@ -19,7 +19,7 @@ use crate::types::GroupTypes;
 ///
 /// # Errors
 /// Those of `step`, or the one that ended the shelf.
-pub(crate) async fn in_turn<C: GroupTypes, T: Send + 'static>(
+pub(crate) async fn run_throttled<C: GroupTypes, T: Send + 'static>(
     shelf: &Shelf,
     step: impl FnOnce() -> Result<(T, usize), ShelfError> + Send + 'static,
 ) -> Result<T, ShelfError> {

@@ -55,20 +55,20 @@ impl fmt::Display for Seen {
 
 /// The vote and last entry on a replica's own disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Held {
+pub(crate) struct DurablePosition {
     pub(crate) vote: Option<LeaderId>,
     /// The last log id of its log or of its applied state, whichever is later.
     pub(crate) last: Option<LogId>,
 }
 
-impl Held {
+impl DurablePosition {
     /// Whether the replica has lost data that others saw from it.
     pub(crate) fn is_less_than(&self, seen: &Seen) -> bool {
         self.vote < Some(seen.vote) || (self.vote == Some(seen.vote) && self.last < seen.last)
     }
 }
 
-impl fmt::Display for Held {
+impl fmt::Display for DurablePosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.vote {
             Some(vote) => write!(f, "vote {vote}")?,
@@ -119,8 +119,8 @@ mod tests {
         Some(LogId { leader_id, index })
     }
 
-    fn held(term: u64, last: Option<LogId>) -> Held {
-        Held {
+    fn held(term: u64, last: Option<LogId>) -> DurablePosition {
+        DurablePosition {
             vote: Some(vote(term, 1)),
             last,
         }
@@ -166,7 +166,7 @@ mod tests {
             last: entry(3, 10),
         };
         assert!(held(2, entry(2, 99)).is_less_than(&seen));
-        assert!(Held { vote: None, last: None }.is_less_than(&seen));
+        assert!(DurablePosition { vote: None, last: None }.is_less_than(&seen));
         assert!(
             !held(4, entry(2, 5)).is_less_than(&seen),
             "a later leader may have cut it"

@@ -70,7 +70,7 @@ enum StoredOutcome {
 }
 
 /// The result of looking up a request before it is applied.
-pub(crate) enum Known {
+pub(crate) enum SessionLookup {
     /// It must not be applied, or not again.
     Done(RequestOutcome),
     /// It may be applied. The caller then records its outcome in this session.
@@ -127,25 +127,27 @@ pub(crate) fn open_session(txn: &mut StateTxn<'_>, request: &RequestId) -> Resul
 ///
 /// # Errors
 /// When the shelf fails or a row is damaged.
-pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<Known, StateRowError> {
+pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<SessionLookup, StateRowError> {
     let Some(session) = Session::read(txn, request.node)? else {
-        return Ok(Known::Done(RequestOutcome::NoSession(None)));
+        return Ok(SessionLookup::Done(RequestOutcome::NoSession(None)));
     };
     if session.incarnation > request.incarnation || session.is_acked(request) {
-        return Ok(Known::Done(RequestOutcome::Stale));
+        return Ok(SessionLookup::Done(RequestOutcome::Stale));
     }
     if session.incarnation < request.incarnation {
-        return Ok(Known::Done(RequestOutcome::NoSession(Some(session.incarnation))));
+        return Ok(SessionLookup::Done(RequestOutcome::NoSession(Some(
+            session.incarnation,
+        ))));
     }
     if let Some(known) = session.outcomes.iter().find(|known| known.counter == request.counter) {
-        return Ok(Known::Done(outcome(&Bytes::copy_from_slice(&known.row))?));
+        return Ok(SessionLookup::Done(outcome(&Bytes::copy_from_slice(&known.row))?));
     }
     if request.counter < session.rows_below
         && let Some(row) = txn.get(&outcome_key(request.node, request.counter))?
     {
-        return Ok(Known::Done(outcome(&row)?));
+        return Ok(SessionLookup::Done(outcome(&row)?));
     }
-    Ok(Known::New(session))
+    Ok(SessionLookup::New(session))
 }
 
 /// Makes sure that a request without an outcome never takes effect.
@@ -154,8 +156,8 @@ pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<Known, 
 /// When the shelf fails or a row is damaged.
 pub(crate) fn cancel(txn: &mut StateTxn<'_>, request: &RequestId) -> Result<RequestOutcome, StateRowError> {
     match look_up(txn, request)? {
-        Known::Done(outcome) => Ok(outcome),
-        Known::New(session) => {
+        SessionLookup::Done(outcome) => Ok(outcome),
+        SessionLookup::New(session) => {
             session.remember(txn, request, seal(&StoredOutcome::Cancelled, &[]))?;
             Ok(RequestOutcome::Cancelled)
         }
@@ -268,15 +270,15 @@ mod tests {
 
     fn known_outcome(txn: &StateTxn<'_>, request: &RequestId) -> Result<Option<RequestOutcome>, StateRowError> {
         Ok(match look_up(txn, request)? {
-            Known::Done(outcome) => Some(outcome),
-            Known::New(_) => None,
+            SessionLookup::Done(outcome) => Some(outcome),
+            SessionLookup::New(_) => None,
         })
     }
 
     fn remember_reply(txn: &mut StateTxn<'_>, request: &RequestId, reply: &Bytes) -> Result<(), StateRowError> {
         match look_up(txn, request)? {
-            Known::Done(outcome) => panic!("done already: {outcome}"),
-            Known::New(session) => session.remember_reply(txn, request, reply),
+            SessionLookup::Done(outcome) => panic!("done already: {outcome}"),
+            SessionLookup::New(session) => session.remember_reply(txn, request, reply),
         }
     }
 

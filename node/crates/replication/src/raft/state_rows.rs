@@ -13,7 +13,7 @@
 use mail_model::LogIndex;
 use shelf::{ErrorClass, ReplicaStore, ShelfError, StateTxn, StateView};
 
-use super::seen::Held;
+use super::seen::DurablePosition;
 use crate::record::{Record, RecordError, open, seal};
 use crate::types::{Entry, LogId, StoredMembership, Vote};
 
@@ -80,7 +80,7 @@ pub(super) fn advance_log_time(txn: &mut StateTxn<'_>, stamped_ms: u64) -> Resul
 }
 
 /// Reads the vote and the last log id, from the log or the applied state. Blocks on the disk.
-pub(crate) fn held(store: &ReplicaStore) -> Result<Held, ShelfError> {
+pub(crate) fn held(store: &ReplicaStore) -> Result<DurablePosition, ShelfError> {
     let of = |error| damaged_row(store, &error);
     let vote = store.vote().map(|record| Vote::from_record(&record)).transpose();
     let bounds = store.bounds()?;
@@ -88,7 +88,7 @@ pub(crate) fn held(store: &ReplicaStore) -> Result<Held, ShelfError> {
     let last = bounds.last.map(|(_, head)| Entry::from_record(&head)).transpose();
     let applied = applied(store, &store.state_view()?)?;
     let last = last.map_err(of)?.map(|entry| entry.log_id);
-    Ok(Held {
+    Ok(DurablePosition {
         vote: vote.map_err(of)?.map(|vote| vote.leader_id),
         last: last.max(purged.map_err(of)?).max(applied),
     })

@@ -11,9 +11,9 @@ use placement::Room;
 
 use super::Replicas;
 use crate::limits::{BEAT_WITHIN_MS, DIGEST_MS};
-use crate::raft::digest::{Digest, Taking};
+use crate::raft::digest::{Digest, DigestStatus};
 use crate::raft::level::taken_up_by;
-use crate::raft::pace::in_turn;
+use crate::raft::pace::run_throttled;
 use crate::raft::snapshot::SnapshotError;
 use crate::record::{RecordError, VoteRow};
 use crate::rpc::{self, ReplyRow, RequestRow, not_here, refused};
@@ -133,11 +133,11 @@ impl<C: GroupTypes> Replicas<C> {
         let digests = replica.machine().digests();
         let _ = C::timeout(Duration::from_millis(DIGEST_MS), digests.wait_for(index)).await;
         match digests.at(index) {
-            Some(Taking::Taken(Digest { level, hash: digest })) => {
+            Some(DigestStatus::Taken(Digest { level, hash: digest })) => {
                 rpc::write_reply(&ReplyRow::Digest { digest, level }, &[])
             }
-            Some(Taking::UnderWay) => rpc::write_reply(&ReplyRow::DigestUnderWay, &[]),
-            Some(Taking::Failed) | None => refused(format!("replica {of} took no digest at entry {index}")),
+            Some(DigestStatus::UnderWay) => rpc::write_reply(&ReplyRow::DigestUnderWay, &[]),
+            Some(DigestStatus::Failed) | None => refused(format!("replica {of} took no digest at entry {index}")),
         }
     }
 
@@ -176,7 +176,7 @@ impl<C: GroupTypes> Replicas<C> {
         if self.peers.health().room(replica.place()) >= Room::NoGrowth {
             return refused("its shelf has no room for a copy");
         }
-        let step = in_turn::<C, _>(&shelf, move || match machine.take_step(row, rest) {
+        let step = run_throttled::<C, _>(&shelf, move || match machine.take_step(row, rest) {
             Ok((reply, bytes)) => Ok((Ok(reply), bytes)),
             Err(error) => Ok((Err(error), 0)),
         });

@@ -24,8 +24,8 @@ type Called<'r, C> = (ReplicaId, &'r Replica<C>, LogId);
 
 impl<C: GroupTypes> Replicas<C> {
     /// Starts the timer task for all replicas. It exits when this value is dropped.
-    pub(crate) fn keep_beating(self: &Arc<Self>) {
-        drop(C::spawn(keep_beating(Arc::downgrade(self))));
+    pub(crate) fn run_heartbeats(self: &Arc<Self>) {
+        drop(C::spawn(run_heartbeats(Arc::downgrade(self))));
     }
 
     /// One heartbeat tick for all replicas.
@@ -86,7 +86,7 @@ impl<C: GroupTypes> Replicas<C> {
     }
 }
 
-async fn keep_beating<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
+async fn run_heartbeats<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
     let every = Duration::from_millis(HEARTBEAT_MS);
     loop {
         let Some(replicas) = replicas.upgrade() else { return };

@@ -172,13 +172,13 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Passes the leader's commit index to a group's local replicas.
-    pub(crate) fn hear_committed(&self, group: GroupId, committed: Option<LogIdRow>) {
+    pub(crate) fn record_committed(&self, group: GroupId, committed: Option<LogIdRow>) {
         let Some(committed) = committed.map(LogId::from) else {
             return;
         };
         if !self.retired.has(committed.leader_id.node_id) {
             let here = self.of_group(group);
-            here.iter().for_each(|replica| replica.hear_committed(committed));
+            here.iter().for_each(|replica| replica.record_committed(committed));
         }
     }
 

@@ -43,7 +43,7 @@ fn held_after(hold: Option<LogIndex>, grown: u64, keep: u64) -> u64 {
 
 impl<C: GroupTypes> Replicas<C> {
     /// Starts trimming the local replicas' logs to about `keep_bytes` each. The task exits when this value is dropped.
-    pub(crate) fn tend_logs(self: &Arc<Self>, keep_bytes: u64) {
+    pub(crate) fn start_log_retention(self: &Arc<Self>, keep_bytes: u64) {
         drop(C::spawn(tend(Arc::downgrade(self), keep_bytes)));
     }
 }

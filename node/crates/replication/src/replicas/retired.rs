@@ -96,13 +96,13 @@ impl<C: GroupTypes> Replicas<C> {
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.extend(self.peers.others());
         nodes.retain(|node| !self.peers.health().dead.contains(node));
-        self.ask_what_was_seen(nodes, ids, true).await;
+        self.request_seen(nodes, ids, true).await;
         // Stop them concurrently, so that a hung disk cannot keep replicas on other shelves running.
         let retired = running.iter().filter(|replica| self.retired.has(replica.id()));
-        join_all(retired.map(|replica| self.end_for_good(replica))).await;
+        join_all(retired.map(|replica| self.stop_permanently(replica))).await;
     }
 
-    async fn end_for_good(&self, replica: &Replica<C>) {
+    async fn stop_permanently(&self, replica: &Replica<C>) {
         let (id, group) = (replica.id(), replica.group());
         let shelf = replica.machine().store().shelf().clone();
         self.end(id).await;

@@ -17,12 +17,12 @@ use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 use shelf::{ReplicaState, ReplicaStore, Shelf, ShelfError};
 
-use super::replica::Surroundings;
+use super::replica::ReplicaContext;
 use super::{PeerBlobs, Replica, Replicas};
 use crate::api::{GivenUp, StateMachine};
 use crate::limits::ASK_SEEN_MS;
 use crate::peers::Outgoing;
-use crate::raft::seen::{Held, Seen};
+use crate::raft::seen::{DurablePosition, Seen};
 use crate::raft::{durably, state_rows};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -99,7 +99,7 @@ impl<C: GroupTypes> Replicas<C> {
         for one in &starting {
             self.retired.was_read(one.place.shelf);
         }
-        let forgot = self.find_forgetful(&starting).await;
+        let forgot = self.find_data_loss(&starting).await;
         let forgetful = starting.iter().filter(|one| forgot.contains_key(&one.store.id()));
         let shelves: BTreeMap<_, _> = forgetful
             .map(|one| (one.place.shelf, one.store.shelf().clone()))
@@ -132,12 +132,12 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// The replicas in `starting` that have less than others saw from them, with both positions.
-    async fn find_forgetful(&self, starting: &[Starting]) -> BTreeMap<ReplicaId, (Seen, Held)> {
+    async fn find_data_loss(&self, starting: &[Starting]) -> BTreeMap<ReplicaId, (Seen, DurablePosition)> {
         let ids = starting.iter().map(|one| one.store.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.extend(self.peers.others());
         nodes.insert(self.peers.node());
-        let seen = self.ask_what_was_seen(nodes, ids, false).await;
+        let seen = self.request_seen(nodes, ids, false).await;
         let mut forgot = BTreeMap::new();
         for one in starting {
             // A read error is reported later, when the replica starts.
@@ -249,7 +249,7 @@ impl<C: GroupTypes> Replicas<C> {
     pub(crate) async fn run(self: &Arc<Self>, one: Starting) -> Result<(), StartError> {
         self.levels.check_replica(&one.store).await?;
         let peers = Arc::downgrade(&self.peers);
-        let surroundings = Surroundings {
+        let surroundings = ReplicaContext {
             blobs: Arc::new(PeerBlobs {
                 replicas: Arc::downgrade(self),
                 group: one.store.group(),
@@ -277,7 +277,7 @@ impl<C: GroupTypes> Replicas<C> {
 
     /// Asks `nodes` what they saw from each replica in `of`, and returns the maximum of the timely answers. The result is empty
     /// if the replicas `are_running`. Records the replicas that are reported as retired.
-    pub(super) async fn ask_what_was_seen(
+    pub(super) async fn request_seen(
         &self,
         nodes: BTreeSet<NodeId>,
         of: Vec<ReplicaId>,
@@ -318,8 +318,8 @@ impl<C: GroupTypes> Replicas<C> {
         most
     }
 
-    /// Answers [`Replicas::ask_what_was_seen`].
-    pub(crate) async fn say_what_was_seen(&self, of: &[ReplicaId], are_running: bool) -> Bytes {
+    /// Answers [`Replicas::request_seen`].
+    pub(crate) async fn answer_seen(&self, of: &[ReplicaId], are_running: bool) -> Bytes {
         let GivenUp {
             recovered_ms, replicas, ..
         } = self.retired_among(of).await;
@@ -336,7 +336,7 @@ impl<C: GroupTypes> Replicas<C> {
 }
 
 /// Reads the vote and last entry on a replica's disk.
-async fn held(store: &ReplicaStore) -> Result<Held, ShelfError> {
+async fn held(store: &ReplicaStore) -> Result<DurablePosition, ShelfError> {
     let of_call = store.clone();
     store.shelf().run_io(move || state_rows::held(&of_call)).await
 }

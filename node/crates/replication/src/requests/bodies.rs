@@ -14,7 +14,7 @@ use shelf::piece::{self, PieceError};
 
 use super::Requests;
 use crate::api::{CheckedPiece, ReadError};
-use crate::peers::{Deadline, Pauses};
+use crate::peers::{Backoff, Deadline};
 use crate::replicas::Replica;
 use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::Class;
@@ -37,7 +37,7 @@ impl<C: GroupTypes> Requests<C> {
         within: Duration,
     ) -> Result<Bytes, ReadError> {
         let deadline = Deadline::<C>::after(within);
-        let mut pauses = Pauses::new(index.0);
+        let mut pauses = Backoff::new(index.0);
         loop {
             let mut members = self.replicas.members(group);
             // Try local replicas last. They were already tried and may be stalled.
@@ -105,7 +105,7 @@ impl<C: GroupTypes> Requests<C> {
             }
         };
         for replica in damaged {
-            replica.mend_blob(id.index, record.clone());
+            replica.repair_blob(id.index, record.clone());
         }
         Ok(piece)
     }

@@ -18,18 +18,18 @@ impl<C: GroupTypes> Requests<C> {
     ///
     /// # Errors
     /// No other reachable replica has an intact copy, or the write fails.
-    pub(crate) async fn mend_piece(
+    pub(crate) async fn repair_piece(
         &self,
         replica: ReplicaId,
         index: LogIndex,
         within: Duration,
-    ) -> Result<(), MendPieceError> {
-        let gone = MendPieceError::NotHere(replica);
+    ) -> Result<(), RepairPieceError> {
+        let gone = RepairPieceError::NotHere(replica);
         let replica = self.replicas.get(replica).ok_or(gone)?;
         let group = replica.group();
         // Until it is applied, the entry may be another leader's, with a different body.
         if !replica.wait_applied(Token(index.0), within).await {
-            return Err(MendPieceError::NotApplied { group, index });
+            return Err(RepairPieceError::NotApplied { group, index });
         }
         let machine = replica.machine().clone();
         let shelf = machine.store().shelf().clone();
@@ -47,7 +47,7 @@ impl<C: GroupTypes> Requests<C> {
 
 /// Why a damaged piece was not repaired.
 #[derive(Clone, Debug, thiserror::Error)]
-pub enum MendPieceError {
+pub enum RepairPieceError {
     /// Its replica does not run.
     #[error("replica {0} does not run here")]
     NotHere(ReplicaId),

@@ -43,7 +43,7 @@ use crate::peers::Peers;
 use crate::replicas::{Elsewhere, Replicas};
 use crate::types::{CommandKind, GroupTypes, Incarnation, LogCommand, ReplicaPlace, RequestId};
 
-pub use self::mend::MendPieceError;
+pub use self::mend::RepairPieceError;
 
 /// Sends requests to groups, and answers them for local replicas.
 pub(crate) struct Requests<C: GroupTypes> {

@@ -15,7 +15,7 @@ use super::asking::Attempt;
 use super::sessions::{ClientSession, Ticket};
 use crate::api::{Applied, Command, ProposeError};
 use crate::limits::{BLOB_BYTES_MAX, PAYLOAD_BYTES_MAX, SETTLE_MS_MAX};
-use crate::peers::{Deadline, Pauses};
+use crate::peers::{Backoff, Deadline};
 use crate::rpc::{self, ReplyRow};
 use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, LogCommand, RequestId, RequestOutcome};
@@ -33,7 +33,7 @@ enum Settled {
 
 impl<C: GroupTypes> Requests<C> {
     /// Retries one command until it has an outcome or `deadline` passes. The command needs a group level of at least `level`.
-    async fn insist(
+    async fn retry_proposal(
         &self,
         group: GroupId,
         command: &LogCommand,
@@ -42,7 +42,7 @@ impl<C: GroupTypes> Requests<C> {
         deadline: Deadline<C>,
     ) -> Settled {
         let mut command = command.clone();
-        let mut pauses = Pauses::new(command.request.counter ^ command.request.incarnation.random);
+        let mut pauses = Backoff::new(command.request.counter ^ command.request.incarnation.random);
         let mut may_be_done = false;
         for number in 0.. {
             command.request = request();
@@ -52,7 +52,7 @@ impl<C: GroupTypes> Requests<C> {
                 .await
             {
                 Attempt::Answer(ReplyRow::Proposed { outcome, committed }, rest) => {
-                    self.replicas.hear_committed(group, committed);
+                    self.replicas.record_committed(group, committed);
                     return Settled::RequestOutcome(outcome.with_reply(rest));
                 }
                 Attempt::Answer(..) => "the reply does not match the request".to_owned(),
@@ -85,7 +85,7 @@ impl<C: GroupTypes> Requests<C> {
             .map_err(|_| "its client session is being opened".to_owned())?;
         while !session.is_open() {
             let command = LogCommand::bare(CommandKind::OpenSession, session.opener());
-            let opened = self.insist(group, &command, Level::FIRST, || session.opener(), deadline);
+            let opened = self.retry_proposal(group, &command, Level::FIRST, || session.opener(), deadline);
             match opened.await {
                 Settled::RequestOutcome(RequestOutcome::Nothing) => session.set_open(true),
                 Settled::RequestOutcome(RequestOutcome::NoSession(Some(known))) => session.supersede(known),
@@ -122,7 +122,7 @@ impl<C: GroupTypes> Requests<C> {
                 blob: command.blob.clone(),
                 ..LogCommand::bare(CommandKind::App, ticket.request())
             };
-            let settled = self.insist(group, &entry, command.level, || ticket.request(), deadline);
+            let settled = self.retry_proposal(group, &entry, command.level, || ticket.request(), deadline);
             match settled.await {
                 Settled::RequestOutcome(RequestOutcome::Reply { index, reply }) => return Ok(Applied { index, reply }),
                 // The group no longer knows this incarnation, so the request had no effect. Reopen the session and retry.
@@ -144,7 +144,7 @@ impl<C: GroupTypes> Requests<C> {
     /// Commits a no-op entry. Returns whether it succeeded.
     pub(crate) async fn propose_nothing(&self, group: GroupId, within: Duration) -> bool {
         let command = self.nothing();
-        let settled = self.insist(
+        let settled = self.retry_proposal(
             group,
             &command,
             Level::FIRST,
@@ -163,7 +163,7 @@ impl<C: GroupTypes> Requests<C> {
         end: Deadline<C>,
     ) -> Result<Applied, ProposeError> {
         let cancel = LogCommand::bare(CommandKind::Cancel, ticket.request());
-        let settled = self.insist(group, &cancel, Level::FIRST, || ticket.request(), end);
+        let settled = self.retry_proposal(group, &cancel, Level::FIRST, || ticket.request(), end);
         match settled.await {
             Settled::RequestOutcome(RequestOutcome::Reply { index, reply }) => Ok(Applied { index, reply }),
             Settled::RequestOutcome(RequestOutcome::Cancelled) => Err(ProposeError::NotDone { group, reason }),

@@ -11,7 +11,7 @@ use super::Requests;
 use super::asking::Attempt;
 use crate::api::{QueryReply, ReadError, Token};
 use crate::limits::{LOCAL_READ_MS, LOCAL_WAIT_MS};
-use crate::peers::{Deadline, Pauses};
+use crate::peers::{Backoff, Deadline};
 use crate::replicas::Replica;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -26,7 +26,7 @@ impl<C: GroupTypes> Requests<C> {
         request: Bytes,
         deadline: Deadline<C>,
     ) -> Result<QueryReply, ReadError> {
-        let mut pauses = Pauses::new(at_least.0);
+        let mut pauses = Backoff::new(at_least.0);
         for number in 0.. {
             if let Some(reply) = self
                 .query_local(group, at_least, request.clone(), deadline.left())

@@ -15,7 +15,7 @@ use super::asking::Attempt;
 use super::rounds::Rounds;
 use crate::api::{ReadError, Token};
 use crate::limits::ATTEMPT_MS;
-use crate::peers::{Deadline, Pauses};
+use crate::peers::{Backoff, Deadline};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::GroupTypes;
@@ -48,7 +48,7 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     async fn ask_read_index(&self, group: GroupId, deadline: Deadline<C>) -> Result<Token, ReadError> {
-        let mut pauses = Pauses::new(u64::from(group.0));
+        let mut pauses = Backoff::new(u64::from(group.0));
         for number in 0.. {
             let votes = self.vote_rows(group);
             let frame = rpc::write_request(&RequestRow::ReadIndex { group, votes }, &[]);
@@ -57,7 +57,7 @@ impl<C: GroupTypes> Requests<C> {
                 .await
             {
                 Attempt::Answer(ReplyRow::At { index, committed }, _) => {
-                    self.replicas.hear_committed(group, committed);
+                    self.replicas.record_committed(group, committed);
                     return Ok(Token(index));
                 }
                 Attempt::Answer(..) | Attempt::NoSpace => "the reply does not match the request".to_owned(),

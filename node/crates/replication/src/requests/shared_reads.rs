@@ -59,7 +59,7 @@ impl<C: GroupTypes> Requests<C> {
         };
         let within = within.min(Duration::from_millis(SHARED_READ_MS));
         let committed = C::timeout(within, read).await.ok()??;
-        self.replicas.hear_committed(group, Some((&committed).into()));
+        self.replicas.record_committed(group, Some((&committed).into()));
         Some(Token(committed.index))
     }
 

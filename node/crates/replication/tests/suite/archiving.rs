@@ -105,7 +105,7 @@ async fn a_log_is_purged_as_far_as_it_is_archived() {
     rig.write(2).await;
     rig.replicator()
         .hold_logs([(GROUP, archived.entry.index)].into(), [].into());
-    rig.replicator().tend_logs(PIECE as u64);
+    rig.replicator().start_log_retention(PIECE as u64);
     eventually(|| rig.entries().iter().all(|entries| *entries <= 3)).await;
     let held = tap.entries_after(archived, usize::MAX).await.expect("held");
     assert_eq!(held.expect("there are some").entries.len(), 2);

@@ -99,7 +99,7 @@ async fn keep_from_old_program(has_log: bool) {
         for number in 0..PIECES {
             rig.propose(number).await;
         }
-        others.iter().for_each(|home| home.replicator.tend_logs(1));
+        others.iter().for_each(|home| home.replicator.start_log_retention(1));
         let is_purged = |(id, home): (u64, &Home)| home.keys_of(ReplicaId(id), shelf::Column::Log) < PIECES.into();
         eventually(|| (1..).zip(others).all(is_purged)).await;
     }

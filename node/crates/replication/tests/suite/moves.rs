@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use mail_model::{ReplicaId, ShelfId};
-use replication::{Mending, ReplicaPlace, ShelfLabel};
+use replication::{MemberProgress, ReplicaPlace, ShelfLabel};
 use shelf::{MemDisk, Shelf};
 
 use crate::rig::{GROUP, Home, PATIENCE, Rig};
@@ -36,7 +36,7 @@ async fn the_move_of_a_leader_is_done_only_when_another_replica_leads() {
     let mut wanted: BTreeMap<_, _> = homes.map(|(id, home)| (id, (home.place, true))).collect();
     wanted.remove(&old);
     let moving = async {
-        while node.mend_members(GROUP, &wanted, async { true }).await != Ok(Mending::Done) {
+        while node.reconcile_members(GROUP, &wanted, async { true }).await != Ok(MemberProgress::Done) {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     };

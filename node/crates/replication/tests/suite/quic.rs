@@ -9,7 +9,8 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 use crate::quic_nodes::{
-    Apart, Authority, LONG, Node, PATIENT, SHORT_DIAL, eventually, node_id, raw_client, raw_server, stall_handshakes,
+    Authority, KillableNode, LONG, Node, PATIENT, SHORT_DIAL, eventually, node_id, raw_client, raw_server,
+    stall_handshakes,
 };
 use bytes::Bytes;
 use replication::quic::Refusal;
@@ -327,7 +328,7 @@ async fn a_peer_killed_in_the_middle_of_a_call_gives_no_reply_long_before_the_de
     let ca = Authority::new();
     let idle = Waits::default().idle;
     let a = Node::waiting(&ca, 1, Waits { idle, ..PATIENT });
-    let b = Apart::start(&ca, 2, "127.0.0.1:0".parse().expect("an address"));
+    let b = KillableNode::start(&ca, 2, "127.0.0.1:0".parse().expect("an address"));
     a.knows(&b.node);
     let call = a.spawn(2, Class::Log, request(b'h', 1));
     b.node.wait_for_requests(1).await;
@@ -341,7 +342,7 @@ async fn a_peer_killed_in_the_middle_of_a_call_gives_no_reply_long_before_the_de
 async fn a_peer_that_was_killed_and_started_again_on_its_port_is_reached_by_the_same_transport() {
     let ca = Authority::new();
     let a = Node::start(&ca, 1);
-    let b = Apart::start(&ca, 2, "127.0.0.2:0".parse().expect("an address"));
+    let b = KillableNode::start(&ca, 2, "127.0.0.2:0".parse().expect("an address"));
     let address = b.node.transport.local_addr();
     a.knows(&b.node);
     let mut current = b;
@@ -350,7 +351,7 @@ async fn a_peer_that_was_killed_and_started_again_on_its_port_is_reached_by_the_
             assert!(a.call(2, class, request(b'e', 64)).await.is_ok());
         }
         current.kill().await;
-        current = Apart::start(&ca, 2, address);
+        current = KillableNode::start(&ca, 2, address);
         for class in CLASSES {
             // The stale connection is reset and does not wait for its timeout.
             while let Err(error) = a.call(2, class, request(b'e', 64)).await {
@@ -368,7 +369,7 @@ async fn no_handler_ever_sees_a_request_that_was_called_unreachable() {
     let ca = Authority::new();
     // Peers die without notice while they are being dialed.
     let a = Node::waiting(&ca, 1, Waits::default());
-    let mut b = Apart::start(&ca, 2, "127.0.0.3:0".parse().expect("an address"));
+    let mut b = KillableNode::start(&ca, 2, "127.0.0.3:0".parse().expect("an address"));
     let address = b.node.transport.local_addr();
     a.knows(&b.node);
     let next = Arc::new(AtomicU32::new(0));
@@ -393,7 +394,7 @@ async fn no_handler_ever_sees_a_request_that_was_called_unreachable() {
         }
         b.kill().await;
         seen.extend(sight.lock().expect("no panic").drain());
-        b = Apart::start(&ca, 2, address);
+        b = KillableNode::start(&ca, 2, address);
     }
     b.node.wait_for_requests(50).await;
     stop.send_replace(true);

@@ -8,8 +8,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex, ReplicaId};
 use replication::{
-    Command, GivenUp, GroupClient, Handler, MendError, MendPieceError, Mending, ReadError, RecoveryError, Room,
-    ShelfLabel, StartError, Starting, Token,
+    Command, GivenUp, GroupClient, Handler, MemberChangeError, MemberProgress, ReadError, RecoveryError,
+    RepairPieceError, Room, ShelfLabel, StartError, Starting, Token,
 };
 use shelf::{Column, Crash, DamagedPiece, ErrorClass, MemFaults, ReplicaState, Shelf};
 
@@ -23,17 +23,17 @@ async fn a_piece_is_mended_on_the_very_replica_that_has_it_damaged() {
     rig.damage(2, index);
     let replica = ReplicaId(REPLICAS.into());
     assert_eq!(rig.damaged(2), [DamagedPiece { replica, index }]);
-    let mended = rig.replicator().mend_piece(replica, index, PATIENCE).await;
+    let mended = rig.replicator().repair_piece(replica, index, PATIENCE).await;
     mended.expect("two others have it");
     assert_eq!(rig.damaged(2), []);
-    let mended = rig.homes.iter().map(|home| home.shelf.mended_lately());
+    let mended = rig.homes.iter().map(|home| home.shelf.repaired_recently());
     assert!(mended.eq([0, 0, 1]), "the others had nothing to mend");
 
     // If all copies are damaged, the repair must not report success.
     (0..3).for_each(|replica| rig.damage(replica, index));
     let within = Duration::from_secs(5);
-    let mended = rig.replicator().mend_piece(replica, index, within).await;
-    assert!(matches!(mended, Err(MendPieceError::NoCopy(_))), "{mended:?}");
+    let mended = rig.replicator().repair_piece(replica, index, within).await;
+    assert!(matches!(mended, Err(RepairPieceError::NoCopy(_))), "{mended:?}");
     assert_eq!(rig.damaged(2).len(), 1);
     rig.replicator().stop().await;
 }
@@ -82,7 +82,7 @@ async fn replicas_are_compared_at_one_entry_however_long_one_of_them_takes() {
     // A shelf that is busy with another group's digest.
     let (other, others) = mpsc::channel::<()>();
     let busy = move || assert!(others.recv().is_err(), "it ends with the other end");
-    rig.homes[2].shelf.run_aside(busy).expect("taken");
+    rig.homes[2].shelf.run_background(busy).expect("taken");
     let compare = async || {
         let compared = rig.replicator().compare(GROUP).await.expect("taken");
         compared.expect("it is led from here")
@@ -174,7 +174,9 @@ async fn a_replica_that_begins_with_nothing_gets_a_snapshot_however_far_logs_rea
     let rig = Rig::new(REPLICAS).await;
     rig.write(PIECES).await;
     let before = rig.entries();
-    rig.homes.iter().for_each(|home| home.replicator.tend_logs(u64::MAX));
+    rig.homes
+        .iter()
+        .for_each(|home| home.replicator.start_log_retention(u64::MAX));
     let has_shrunk = |(now, before): (usize, &usize)| (usize::from(PIECES)..*before).contains(&now);
     eventually(|| rig.entries().into_iter().zip(&before).all(has_shrunk)).await;
 
@@ -241,7 +243,7 @@ async fn a_shelf_that_fills_up_is_rid_of_deleted_bodies_although_hardly_anything
     let deleted = rig.replicator().propose(GROUP, command, PATIENCE).await;
     deleted.expect("taken");
     for home in &rig.homes {
-        home.replicator.tend_logs(u64::MAX);
+        home.replicator.start_log_retention(u64::MAX);
         home.replicator
             .set_short_of_room(vec![(home.place.shelf, Room::NoReplicas)]);
     }
@@ -286,12 +288,15 @@ async fn members_are_what_they_ought_to_be_only_once_that_is_committed() {
     let mut wanted: BTreeMap<_, _> = (1..).map(ReplicaId).zip(places).collect();
     wanted.insert(ReplicaId(4), (rig.homes[0].place, false));
     let replicator = &rig.homes[leader].replicator;
-    let proposed = replicator.mend_members(GROUP, &wanted, async { true }).await;
-    assert!(matches!(proposed, Err(MendError::NotTaken { .. })), "{proposed:?}");
+    let proposed = replicator.reconcile_members(GROUP, &wanted, async { true }).await;
+    assert!(
+        matches!(proposed, Err(MemberChangeError::NotTaken { .. })),
+        "{proposed:?}"
+    );
     // The entry is only in its own log.
     assert_eq!(
-        replicator.mend_members(GROUP, &wanted, async { true }).await,
-        Ok(Mending::UnderWay)
+        replicator.reconcile_members(GROUP, &wanted, async { true }).await,
+        Ok(MemberProgress::UnderWay)
     );
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -376,7 +381,10 @@ async fn nobody_gets_a_vote_while_replicas_differ() {
     let row = keys.iter().find(|key| key.ends_with(&index.0.to_be_bytes()));
     disk.alter(Column::State, row.expect("written"), |row| row.push(1));
     let succeeded = rig.try_to_succeed(ReplicaId(3), ReplicaId(4)).await;
-    assert!(matches!(succeeded, Err(MendError::Differ { .. })), "{succeeded:?}");
+    assert!(
+        matches!(succeeded, Err(MemberChangeError::Differ { .. })),
+        "{succeeded:?}"
+    );
     for home in &rig.homes {
         home.replicator.stop().await;
     }
@@ -417,7 +425,7 @@ async fn a_piece_of_a_later_program_is_neither_called_damaged_nor_replaced() {
     let id = BlobId { group: GROUP, index };
     let read = rig.replicator().read_blob(id, Duration::from_secs(1)).await;
     assert!(matches!(read, Err(ReadError::Unavailable { .. })), "{read:?}");
-    assert!(rig.homes.iter().all(|home| home.shelf.mended_lately() == 0));
+    assert!(rig.homes.iter().all(|home| home.shelf.repaired_recently() == 0));
     for home in &rig.homes {
         home.replicator.stop().await;
     }

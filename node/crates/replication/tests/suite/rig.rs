@@ -10,11 +10,11 @@ use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
 use replication::piece::{self, PiecePlace};
 use replication::{
-    AppliedAt, BoxFuture, Class, Command, GivenUp, GroupClient, GroupPlan, Handler, Incarnation, KeyRange, MendError,
-    Mending, ReplicaPlace, Replicator, ReplicatorConfig, ShelfError, ShelfLabel, StateMachine, StateTxn, StateView,
-    SystemClock, TokioTypes, Transport, TransportError,
+    AppliedAt, BoxFuture, Class, Command, GivenUp, GroupClient, GroupPlan, Handler, Incarnation, KeyRange,
+    MemberChangeError, MemberProgress, ReplicaPlace, Replicator, ReplicatorConfig, ShelfError, ShelfLabel,
+    StateMachine, StateTxn, StateView, SystemClock, TokioTypes, Transport, TransportError,
 };
-use shelf::{Column, DamagedPiece, MemDisk, Scrubbed, Shelf};
+use shelf::{Column, DamagedPiece, MemDisk, ScrubStep, Shelf};
 
 pub(crate) const GROUP: GroupId = GroupId(1);
 pub(crate) const REPLICAS: u8 = 3;
@@ -243,7 +243,7 @@ impl Rig {
     }
 
     /// Like `succeed`, but if the replicas differ, none is promoted.
-    pub(crate) async fn try_to_succeed(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MendError> {
+    pub(crate) async fn try_to_succeed(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MemberChangeError> {
         let home = &self.homes[2];
         home.replicator.end_replica(lost).await;
         home.shelf.retire_replica(lost).expect("retired");
@@ -264,13 +264,13 @@ impl Rig {
             assert!(began.elapsed() < PATIENCE, "it is no member yet");
             let mut mended = Vec::new();
             for home in &self.homes {
-                mended.push(home.replicator.mend_members(GROUP, &wanted, async { true }).await);
+                mended.push(home.replicator.reconcile_members(GROUP, &wanted, async { true }).await);
             }
-            if mended.contains(&Ok(Mending::Done)) {
+            if mended.contains(&Ok(MemberProgress::Done)) {
                 return Ok(());
             }
             let mut errors = mended.into_iter().filter_map(Result::err);
-            if let Some(differ) = errors.find(|error| matches!(error, MendError::Differ { .. })) {
+            if let Some(differ) = errors.find(|error| matches!(error, MemberChangeError::Differ { .. })) {
                 return Err(differ);
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -279,7 +279,9 @@ impl Rig {
 
     /// Purges logs that held this many pieces, so that a new replica gets a snapshot.
     pub(crate) async fn purge_logs(&self, pieces: u8) {
-        self.homes.iter().for_each(|home| home.replicator.tend_logs(1));
+        self.homes
+            .iter()
+            .for_each(|home| home.replicator.start_log_retention(1));
         let entries = |home: &Home| home.disk.keys(Column::Log).len();
         eventually(|| self.homes.iter().all(|home| entries(home) < pieces.into())).await;
     }
@@ -293,7 +295,7 @@ impl Rig {
     pub(crate) fn damaged(&self, replica: usize) -> Vec<DamagedPiece> {
         let mut scrub = self.homes[replica].shelf.scrub(u64::MAX).expect("begins");
         let mut damaged = Vec::new();
-        while let Scrubbed::Page(found) = scrub.step().expect("reads") {
+        while let ScrubStep::Page(found) = scrub.step().expect("reads") {
             damaged.extend(found);
         }
         damaged

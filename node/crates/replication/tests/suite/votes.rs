@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use mail_model::ReplicaId;
 use placement::{VoteChange, WantedVotes};
-use replication::{MendError, Mending};
+use replication::{MemberChangeError, MemberProgress};
 use shelf::Column;
 
 use crate::rig::{GROUP, PATIENCE, REPLICAS, Rig, eventually};
@@ -27,14 +27,18 @@ fn wanted(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> WantedVotes {
 }
 
 /// The voters at the end of a change.
-async fn change(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> Result<BTreeSet<ReplicaId>, MendError> {
+async fn change(
+    rig: &Rig,
+    voters: &[ReplicaId],
+    is_called_off: bool,
+) -> Result<BTreeSet<ReplicaId>, MemberChangeError> {
     let (wanted, began) = (wanted(rig, voters, is_called_off), Instant::now());
     loop {
         assert!(began.elapsed() < PATIENCE, "the change does not end");
         for home in &rig.homes {
             match home.replicator.change_votes(GROUP, &wanted, async { true }).await {
-                Ok(Mending::Voting(_, voters)) => return Ok(voters),
-                Err(differ @ MendError::Differ { .. }) => return Err(differ),
+                Ok(MemberProgress::Voting(_, voters)) => return Ok(voters),
+                Err(differ @ MemberChangeError::Differ { .. }) => return Err(differ),
                 _ => tokio::time::sleep(Duration::from_millis(5)).await,
             }
         }
@@ -68,13 +72,16 @@ async fn what_the_directory_no_longer_wants_changes_no_vote() {
     let (replicator, old) = (&home.replicator, wanted(&rig, &ALL, false));
     eventually(|| replicator.caught_up(GROUP).len() == 3).await;
     let stepped = replicator.change_votes(GROUP, &old, async { false }).await;
-    assert_eq!(stepped, Ok(Mending::UnderWay));
-    let stepped = replicator.mend_members(GROUP, &old.members, async { false }).await;
-    assert_eq!(stepped, Ok(Mending::UnderWay));
+    assert_eq!(stepped, Ok(MemberProgress::UnderWay));
+    let stepped = replicator.reconcile_members(GROUP, &old.members, async { false }).await;
+    assert_eq!(stepped, Ok(MemberProgress::UnderWay));
     // The directory confirms, but the change is cancelled and ended before that reply arrives.
     let late = Box::pin(async { change(&rig, &ALL, true).await.is_ok() });
     let stepped = replicator.change_votes(GROUP, &old, late).await;
-    assert!(matches!(stepped, Err(MendError::NotTaken { .. })), "{stepped:?}");
+    assert!(
+        matches!(stepped, Err(MemberChangeError::NotTaken { .. })),
+        "{stepped:?}"
+    );
     assert_eq!(change(&rig, &ALL, true).await, Ok([leader].into()));
     for home in &rig.homes {
         home.replicator.stop().await;

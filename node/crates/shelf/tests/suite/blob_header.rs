@@ -9,7 +9,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
 use shelf::piece::{self, PiecePlace};
 use shelf::{
-    Column, Engine, KeyRange, LogEntry, Next, ReplicaStore, RocksEngine, Scrubbed, Shelf, ShelfLabel, Verdict, judge,
+    Column, Engine, KeyRange, LogEntry, Next, ReplicaStore, RocksEngine, ScrubStep, Shelf, ShelfLabel, Verdict, judge,
 };
 
 use crate::rig::{PATIENCE, REPLICA, Rig};
@@ -89,7 +89,7 @@ fn the_log_has_its_pieces() {
 fn a_scrub_finds_no_damage() {
     after_a_misread(|shelf, _| {
         let mut scrub = shelf.scrub(u64::MAX).expect("begins");
-        while let Scrubbed::Page(damaged) = scrub.step().expect("reads") {
+        while let ScrubStep::Page(damaged) = scrub.step().expect("reads") {
             assert_eq!(damaged, []);
         }
     });

@@ -125,10 +125,10 @@ fn entry(index: u64) -> LogEntry {
     LogEntry::new(LogIndex(index), Bytes::from_static(b"head"), None)
 }
 
-type Told = mpsc::Receiver<(&'static str, Result<(), ShelfError>)>;
+type CallbackResults = mpsc::Receiver<(&'static str, Result<(), ShelfError>)>;
 
 /// Callbacks that report their name.
-fn callbacks() -> (impl Fn(&'static str) -> Done, Told) {
+fn callbacks() -> (impl Fn(&'static str) -> Done, CallbackResults) {
     let (sender, receiver) = mpsc::channel();
     let done = move |name| -> Done {
         let sender = sender.clone();
@@ -264,11 +264,11 @@ fn long_work_takes_turns_holds_up_no_call_and_ends_with_the_shelf() {
         let (of_work, begun) = (shelf.clone(), begun.clone());
         let work = move || {
             begun.send(number).expect("the test waits");
-            while of_work.give_way().is_ok() {
+            while of_work.yield_to_foreground().is_ok() {
                 std::thread::sleep(Duration::from_millis(1));
             }
         };
-        shelf.run_aside(work).expect("taken");
+        shelf.run_background(work).expect("taken");
     }
     assert_eq!(begins.recv().expect("it begins"), 0);
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("runtime");
@@ -276,7 +276,7 @@ fn long_work_takes_turns_holds_up_no_call_and_ends_with_the_shelf() {
     drop(gated);
     assert!(shelf.close(Duration::from_secs(120)), "the work has ended");
     assert_eq!(begins.try_iter().count(), 0, "one at a time, and none after the end");
-    assert!(shelf.run_aside(|| ()).is_err());
+    assert!(shelf.run_background(|| ()).is_err());
 }
 
 #[test]

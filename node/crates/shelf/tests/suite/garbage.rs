@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
-use shelf::{Collected, Collector, DamagedPiece, LogEntry, Shelf};
+use shelf::{CollectStep, Collector, DamagedPiece, LogEntry, Shelf};
 
 use crate::rig::{PATIENCE, REPLICA, Rig};
 
@@ -55,9 +55,11 @@ fn half_deleted(is_rotten: bool) -> (Rig, Shelf) {
 }
 
 /// Steps until the collector is idle or has found damage.
-fn collect(collector: &mut Collector) -> Collected {
+fn collect(collector: &mut Collector) -> CollectStep {
     let mut steps = (0..100).map(|_| collector.step().expect("goes on"));
-    steps.find(|step| *step != Collected::More).expect("it comes to an end")
+    steps
+        .find(|step| *step != CollectStep::More)
+        .expect("it comes to an end")
 }
 
 fn unreadable(shelf: &Shelf) -> Vec<u8> {
@@ -72,7 +74,7 @@ fn unreadable(shelf: &Shelf) -> Vec<u8> {
 
 /// Closes the shelf, which has to take writes until then. Returns how many pieces its files hold, deleted ones included.
 fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
-    shelf.ask_for_scrub().expect("it takes writes");
+    shelf.request_scrub().expect("it takes writes");
     assert!(shelf.close(PATIENCE));
     let sizes = blob_files(rig)
         .into_iter()
@@ -84,10 +86,10 @@ fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
 fn a_rotten_piece_is_reported_and_its_file_goes_once_it_is_replaced() {
     let (rig, shelf) = half_deleted(true);
     let mut collector = shelf.collector(u64::MAX, 1_000);
-    assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
+    assert_eq!(collect(&mut collector), CollectStep::Damaged(DAMAGED));
     let store = shelf.replica(REPLICA).expect("opens");
     store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
-    assert_eq!(collect(&mut collector), Collected::Idle);
+    assert_eq!(collect(&mut collector), CollectStep::Idle);
     assert_eq!(unreadable(&shelf), []);
     assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
 }
@@ -96,9 +98,9 @@ fn a_rotten_piece_is_reported_and_its_file_goes_once_it_is_replaced() {
 fn a_rotten_piece_without_a_good_copy_keeps_its_file_and_is_tried_once() {
     let (rig, shelf) = half_deleted(true);
     let mut collector = shelf.collector(u64::MAX, 1_000);
-    assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
-    assert_eq!(collect(&mut collector), Collected::Idle);
-    assert_eq!(collector.step().expect("looks"), Collected::Idle);
+    assert_eq!(collect(&mut collector), CollectStep::Damaged(DAMAGED));
+    assert_eq!(collect(&mut collector), CollectStep::Idle);
+    assert_eq!(collector.step().expect("looks"), CollectStep::Idle);
     assert_eq!(unreadable(&shelf), [ROTTEN]);
     assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
 }
@@ -123,7 +125,7 @@ fn a_rotten_piece_behind_an_installed_snapshot_is_kept_aside_and_can_be_replaced
 fn nobody_is_asked_to_replace_a_piece_of_a_retired_replica() {
     let (rig, shelf) = half_deleted(true);
     shelf.retire_replica(REPLICA).expect("retired");
-    assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), Collected::Idle);
+    assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
     assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
 }
 
@@ -133,10 +135,10 @@ fn a_round_ends_only_after_the_views_that_see_its_old_files() {
     let store = shelf.replica(REPLICA).expect("opens");
     let older = store.state_view().expect("taken");
     let mut collector = shelf.collector(u64::MAX, 1_000);
-    assert_eq!(collect(&mut collector), Collected::Idle);
+    assert_eq!(collect(&mut collector), CollectStep::Idle);
     let newer = store.state_view().expect("taken");
     drop(older);
-    assert_eq!(collector.step().expect("compacts"), Collected::More);
+    assert_eq!(collector.step().expect("compacts"), CollectStep::More);
     drop(newer);
     assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
 }
@@ -146,10 +148,10 @@ fn the_next_opening_gets_the_room_back_wherever_a_round_was_interrupted() {
     for steps in 2..=4 {
         let (rig, shelf) = half_deleted(false);
         let mut collector = shelf.collector(u64::MAX, 1_000);
-        (0..steps).for_each(|_| assert_eq!(collector.step().expect("goes on"), Collected::More));
+        (0..steps).for_each(|_| assert_eq!(collector.step().expect("goes on"), CollectStep::More));
         assert!(shelf.close(PATIENCE));
         let (shelf, _) = rig.sound();
-        assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), Collected::Idle);
+        assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
         assert_eq!(unreadable(&shelf), []);
         assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");
     }

@@ -8,7 +8,7 @@ use std::sync::mpsc;
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::piece::{self, PiecePlace};
-use shelf::{DamagedPiece, ErrorClass, LogEntry, Opened, RestartVerdict, Scrubbed, Shelf, examine};
+use shelf::{DamagedPiece, ErrorClass, LogEntry, Opened, RestartVerdict, ScrubStep, Shelf, examine};
 
 use crate::rig::{PATIENCE, REPLICA, Rig, copy_dir};
 
@@ -339,8 +339,8 @@ fn a_scrub_finds_what_rots_in_a_file_of_bodies() {
         let mut damaged = Vec::new();
         loop {
             match scrub.step().expect("goes on") {
-                Scrubbed::Page(found) => damaged.extend(found),
-                Scrubbed::Whole(report) => return (damaged, report),
+                ScrubStep::Page(found) => damaged.extend(found),
+                ScrubStep::Whole(report) => return (damaged, report),
             }
         }
     };
@@ -352,7 +352,7 @@ fn a_scrub_finds_what_rots_in_a_file_of_bodies() {
     for _reader in 0..2 {
         store.restore_blob(index, good.clone()).expect("written");
     }
-    assert_eq!((shelf.mended_lately(), *shelf.mended_in_use().borrow()), (1, 1));
+    assert_eq!((shelf.repaired_recently(), *shelf.repaired_in_use().borrow()), (1, 1));
     let (damaged, report) = scrub();
     assert_eq!((damaged.len(), report.damaged), (0, 0));
     // The damaged bytes are quarantined, although the database refuses to read them.

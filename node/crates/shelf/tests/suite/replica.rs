@@ -13,9 +13,9 @@ type NamedResult = (&'static str, Result<(), ShelfError>);
 
 /// Collects the results that callbacks receive.
 #[derive(Clone, Default)]
-struct Told(Arc<Mutex<Vec<NamedResult>>>);
+struct CallbackResults(Arc<Mutex<Vec<NamedResult>>>);
 
-impl Told {
+impl CallbackResults {
     fn done(&self, name: &'static str) -> Done {
         let told = self.0.clone();
         Box::new(move |result| told.lock().expect("not poisoned").push((name, result)))
@@ -84,7 +84,7 @@ fn reopen(shelf: Shelf, store: ReplicaStore, disk: &MemDisk, crash: Crash) -> (S
 fn entries_are_readable_at_once_and_acknowledged_after_the_sync() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
+    let told = CallbackResults::default();
     store.append(vec![entry(0, "a"), entry(1, "b")], told.done("append"));
     assert_eq!(read(&store, 0..9), [(0, "a".to_owned()), (1, "b".to_owned())]);
     assert!(told.names().is_empty());
@@ -98,7 +98,7 @@ fn entries_are_readable_at_once_and_acknowledged_after_the_sync() {
 fn callbacks_come_in_the_order_of_the_calls() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
+    let told = CallbackResults::default();
     store.append(vec![entry(0, "a")], told.done("append"));
     store.save_vote(Bytes::from_static(b"v"), told.done("vote"));
     store.truncate_after(None, told.done("truncate"));
@@ -268,7 +268,7 @@ fn reads_are_bounded_by_bytes_and_never_empty() {
 fn a_failed_sync_fails_everything_that_waits_and_everything_after() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
+    let told = CallbackResults::default();
     disk.set_faults(MemFaults {
         fail_syncs: Some(ErrorClass::Link),
         ..MemFaults::default()
@@ -290,7 +290,7 @@ fn a_failed_sync_fails_everything_that_waits_and_everything_after() {
 fn appending_out_of_order_is_refused_and_changes_nothing() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
+    let told = CallbackResults::default();
     store.append(vec![entry(0, "a")], ignore());
     store.append(vec![entry(2, "c")], told.done("hole"));
     store.purge(LogIndex(0), Bytes::new(), ignore());
@@ -466,7 +466,7 @@ fn retired_ids_never_come_back() {
     shelf.pump();
     assert!(shelf.remove_retired(ReplicaId(1)).is_err(), "it is active");
     shelf.retire_replica(ReplicaId(1)).expect("retired");
-    let told = Told::default();
+    let told = CallbackResults::default();
     store.append(vec![entry(1, "b")], told.done("append"));
     assert_eq!(told.classes(), [Some(ErrorClass::Closed)]);
     let (shelf, id) = {

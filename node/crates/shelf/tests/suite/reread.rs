@@ -114,12 +114,12 @@ fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
     let good = Bytes::from_static(b"blob");
     store.restore_blob(LogIndex(0), good.clone()).expect("written");
     assert_eq!(store.blob(LogIndex(0)).expect("reads"), Some(good.clone()));
-    assert_eq!(shelf.mended_lately(), 1);
+    assert_eq!(shelf.repaired_recently(), 1);
     // A blob that arrived marked as lost does not count against this disk.
     store.restore_blob(LogIndex(0), piece::lost()).expect("written");
-    let mended = shelf.mended_lately();
+    let mended = shelf.repaired_recently();
     store.restore_blob(LogIndex(0), good).expect("written");
-    assert_eq!(shelf.mended_lately(), mended);
+    assert_eq!(shelf.repaired_recently(), mended);
 
     let key = disk.keys(Column::State).remove(3);
     disk.corrupt(Column::State, &key);

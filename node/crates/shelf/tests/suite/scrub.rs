@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::piece::{self, PiecePlace};
-use shelf::{Column, DamagedPiece, ErrorClass, LogEntry, MemDisk, ReplicaStore, ScrubReport, Scrubbed, Shelf};
+use shelf::{Column, DamagedPiece, ErrorClass, LogEntry, MemDisk, ReplicaStore, ScrubReport, ScrubStep, Shelf};
 
 const REPLICAS: [ReplicaId; 2] = [ReplicaId(3), ReplicaId(4)];
 /// Every second entry has a piece, and all of them are more than one page.
@@ -47,8 +47,8 @@ fn scrub(shelf: &Shelf) -> (Vec<DamagedPiece>, ScrubReport) {
     let mut damaged = Vec::new();
     loop {
         match scrub.step().expect("reads") {
-            Scrubbed::Page(found) => damaged.extend(found),
-            Scrubbed::Whole(report) => return (damaged, report),
+            ScrubStep::Page(found) => damaged.extend(found),
+            ScrubStep::Whole(report) => return (damaged, report),
         }
     }
 }
@@ -113,15 +113,15 @@ fn what_was_mended_counts_once_and_only_if_it_was() {
     let mut begun = shelf.scrub(u64::MAX).expect("begins");
     let found = loop {
         match begun.step().expect("reads") {
-            Scrubbed::Page(found) if found.is_empty() => {}
-            Scrubbed::Page(found) => break found,
-            Scrubbed::Whole(report) => panic!("it found nothing: {report:?}"),
+            ScrubStep::Page(found) if found.is_empty() => {}
+            ScrubStep::Page(found) => break found,
+            ScrubStep::Whole(report) => panic!("it found nothing: {report:?}"),
         }
     };
     assert_eq!(found[0].index, LogIndex(1));
     store.restore_blob(LogIndex(1), good).expect("written");
-    begun.note_mended();
-    assert_eq!(*shelf.mended_in_use().borrow(), 0, "the scrub reports it");
+    begun.note_repaired();
+    assert_eq!(*shelf.repaired_in_use().borrow(), 0, "the scrub reports it");
     // The scrub stops before the next page. This page is read again, and only pieces that are still damaged count.
     drop((begun, store, shelf));
     let shelf = open(&disk);
@@ -136,7 +136,7 @@ fn a_scrub_that_was_asked_for_is_still_wanted_after_a_restart() {
     let disk = written();
     let shelf = open(&disk);
     assert!(!shelf.is_scrub_under_way().expect("reads"));
-    shelf.ask_for_scrub().expect("noted");
+    shelf.request_scrub().expect("noted");
     drop(shelf);
     disk.crash(shelf::Crash::LoseUnsynced);
     assert!(open(&disk).is_scrub_under_way().expect("reads"));
@@ -149,7 +149,7 @@ fn a_scrub_goes_on_where_it_was() {
     let shelf = open(&disk);
     let mut begun = shelf.scrub(u64::MAX).expect("begins");
     for _ in 0..6 {
-        assert!(matches!(begun.step().expect("reads"), Scrubbed::Page(_)));
+        assert!(matches!(begun.step().expect("reads"), ScrubStep::Page(_)));
     }
     drop((begun, shelf));
     let (_, report) = scrub(&open(&disk));
@@ -169,8 +169,8 @@ fn damage_in_state_ends_the_opening() {
     let mut scrub = shelf.scrub(u64::MAX).expect("begins");
     let error = loop {
         match scrub.step() {
-            Ok(Scrubbed::Page(_)) => {}
-            Ok(Scrubbed::Whole(report)) => panic!("it read everything: {report:?}"),
+            Ok(ScrubStep::Page(_)) => {}
+            Ok(ScrubStep::Whole(report)) => panic!("it read everything: {report:?}"),
             Err(error) => break error,
         }
     };

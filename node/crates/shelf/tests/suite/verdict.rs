@@ -4,7 +4,7 @@ use std::fs;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
-use shelf::{LogEntry, Next, Scrubbed, Trial, Verdict, examine, judge};
+use shelf::{LogEntry, Next, ScrubStep, Trial, Verdict, examine, judge};
 
 use crate::rig::{PATIENCE, REPLICA, Rig};
 
@@ -31,7 +31,7 @@ fn an_overwritten_table_is_damage_as_soon_as_it_fails_after_a_reopening() {
     for wanted in [(Verdict::Unknown, Next::Open), (Verdict::MediaDamage, Next::GiveUp)] {
         let (shelf, opened) = rig.sound();
         let mut scrub = shelf.scrub(u64::MAX).expect("begins");
-        while matches!(scrub.step(), Ok(Scrubbed::Page(_))) {}
+        while matches!(scrub.step(), Ok(ScrubStep::Page(_))) {}
         drop(scrub);
         let (failure, incidents) = (shelf.failure().expect("it has failed"), shelf.incidents());
         assert!(shelf.close(PATIENCE));

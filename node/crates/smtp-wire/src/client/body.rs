@@ -8,7 +8,7 @@
 use bytes::{BufMut, BytesMut};
 use memchr::memmem;
 
-use super::Lack;
+use super::UnmetRequirement;
 use super::extensions::Extensions;
 use crate::line_ends::LineEnds;
 
@@ -36,17 +36,17 @@ impl Body {
     }
 
     /// Takes the next bytes.
-    pub(super) fn push(&mut self, mut bytes: &[u8]) -> Result<(), Lack> {
+    pub(super) fn push(&mut self, mut bytes: &[u8]) -> Result<(), UnmetRequirement> {
         if self.needs_ascii_header
             && let Some(first) = bytes.iter().position(|byte| !byte.is_ascii())
         {
-            self.mend(&bytes[..first]);
+            self.repair(&bytes[..first]);
             if !self.line_ends.is_in_body() {
-                return Err(Lack::Utf8Header);
+                return Err(UnmetRequirement::Utf8Header);
             }
             (self.needs_ascii_header, bytes) = (false, &bytes[first..]);
         }
-        self.mend(bytes);
+        self.repair(bytes);
         Ok(())
     }
 
@@ -58,8 +58,8 @@ impl Body {
         }
     }
 
-    fn mend(&mut self, bytes: &[u8]) {
-        let sound = self.line_ends.mend(bytes);
+    fn repair(&mut self, bytes: &[u8]) {
+        let sound = self.line_ends.repair(bytes);
         self.put(&sound);
     }
 

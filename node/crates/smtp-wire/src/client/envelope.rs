@@ -6,7 +6,7 @@ use std::fmt::Write;
 
 use mail_model::{Mailbox, MessageDsn, Notify, RecipientDsn, Returned, ReversePath};
 
-use super::Lack;
+use super::UnmetRequirement;
 use super::extensions::Extensions;
 
 /// The envelope of an outbound transaction.
@@ -25,13 +25,13 @@ pub struct Envelope<'a> {
 }
 
 impl Envelope<'_> {
-    pub(super) fn mail(&self, offered: &Extensions) -> Result<String, Lack> {
+    pub(super) fn mail(&self, offered: &Extensions) -> Result<String, UnmetRequirement> {
         let mut line = format!("MAIL FROM:{}", self.sender);
         if !line.is_ascii() && !offered.utf8 {
-            return Err(Lack::Utf8Address);
+            return Err(UnmetRequirement::Utf8Address);
         }
         if let Some(max) = offered.bytes_max.filter(|max| self.bytes > max.get()) {
-            return Err(Lack::Room(max.get()));
+            return Err(UnmetRequirement::Room(max.get()));
         }
         let has_utf8 = !line.is_ascii() || self.recipients.iter().any(|(mailbox, _)| !mailbox.local().is_ascii());
         if offered.size {
@@ -58,10 +58,10 @@ impl Envelope<'_> {
     }
 }
 
-pub(super) fn rcpt((mailbox, dsn): &(Mailbox, RecipientDsn), offered: &Extensions) -> Result<String, Lack> {
+pub(super) fn rcpt((mailbox, dsn): &(Mailbox, RecipientDsn), offered: &Extensions) -> Result<String, UnmetRequirement> {
     let mut line = format!("RCPT TO:<{mailbox}>");
     if !line.is_ascii() && !offered.utf8 {
-        return Err(Lack::Utf8Address);
+        return Err(UnmetRequirement::Utf8Address);
     }
     if offered.dsn {
         if let Some(notify) = dsn.notify {

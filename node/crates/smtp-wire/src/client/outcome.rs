@@ -12,7 +12,7 @@ pub enum Outcome {
     /// The transaction had too many recipients. It settled at least one, and this one can be retried in another transaction.
     Left,
     /// The server cannot handle this message.
-    Unfit(Lack),
+    Unfit(UnmetRequirement),
     /// The connection ended first.
     CutOff {
         /// Why it ended.
@@ -24,7 +24,7 @@ pub enum Outcome {
 
 /// A requirement of the message that the server does not meet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Lack {
+pub enum UnmetRequirement {
     /// SIZE names a limit, in bytes, and the message is larger (RFC 1870 6).
     #[error("the server takes no message of more than {0} bytes")]
     Room(u64),

@@ -11,7 +11,7 @@ use super::{Body, Chunk, Question, Server};
 use crate::config::Profile;
 use crate::dots::DotDecoder;
 use crate::event::{CloseReason, Event};
-use crate::intake::{Fault, Intake};
+use crate::intake::{Fault, MessageValidator};
 use crate::limits::{CHUNK_BYTES_MAX, DISCARDED_BYTES_MAX};
 use crate::replies;
 use crate::reply::Reply;
@@ -38,7 +38,7 @@ impl Server {
 
     fn open_message(&mut self) {
         if let Some(transaction) = &mut self.transaction {
-            transaction.intake = Some(Intake::new(self.config.message_bytes_max));
+            transaction.intake = Some(MessageValidator::new(self.config.message_bytes_max));
         }
     }
 
@@ -69,7 +69,7 @@ impl Server {
         if transaction.recipients == 0 {
             return Some(replies::recipient_first());
         }
-        let before = transaction.intake.as_ref().map_or(0, Intake::bytes);
+        let before = transaction.intake.as_ref().map_or(0, MessageValidator::bytes);
         if bytes > self.config.message_bytes_max.saturating_sub(before) {
             self.fail_message(Fault::TooLarge);
             return Some(Fault::TooLarge.reply());
@@ -195,7 +195,7 @@ impl Server {
             Profile::Smtp | Profile::Submission => 1,
         };
         if transaction.failure.is_none() {
-            match transaction.intake.as_mut().map(Intake::finish) {
+            match transaction.intake.as_mut().map(MessageValidator::finish) {
                 Some(Ok((last, facts))) => {
                     self.keep(last);
                     return self.lines.ask(Question::Final(due), Event::DataEnd(facts));

@@ -31,7 +31,7 @@ async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, F
     let group = mail_group(call.group)?;
     let mut scan = Scan::new(context, group).for_filter(&call.filter);
     if let Some(after) = &call.after {
-        scan.go_on_from(after)
+        scan.resume_from(after)
             .ok_or_else(|| Fail::refused("no page of this queue ends there"))?;
     }
     let mut page = QueuePage {

@@ -7,7 +7,7 @@ use delivery::undeliverable::Retention;
 use directory::{Directory, Read};
 use mail_model::{AccountId, GroupId, Mailbox, original_address};
 use mailstore::query::{OutboundEntry, UndeliverableEntry};
-use mailstore::record::{Hold, LastWords, NoticesTo, Originator, OutboundRecipient, UndeliverableTo};
+use mailstore::record::{DsnTarget, Hold, Originator, OutboundRecipient, RemoteOutcome, UndeliverableTo};
 
 /// Builds the rows, and caches the addresses of their accounts.
 pub(super) struct Rows<'d> {
@@ -48,7 +48,7 @@ impl<'d> Rows<'d> {
                 (None, None) => QueueReason::New,
             }),
             charged_to: charged_to.clone(),
-            last: to.last.as_ref().map(told),
+            last: to.last.as_ref().map(describe_last_attempt),
             original_recipient: forwarded_from(to.dsn.original.as_deref(), &to.mailbox),
             expires_ms: None,
         };
@@ -70,7 +70,7 @@ impl<'d> Rows<'d> {
             attempts: message.attempts,
             reason: Some(QueueReason::Undeliverable),
             charged_to: charged_to.clone(),
-            last: to.last.as_ref().map(told),
+            last: to.last.as_ref().map(describe_last_attempt),
             original_recipient: forwarded_from(to.original.as_deref(), &to.mailbox),
             expires_ms: policy
                 .as_ref()
@@ -98,10 +98,10 @@ impl<'d> Rows<'d> {
 }
 
 /// Forwarded mail is listed under its original sender, not the rewritten one.
-fn first_sender(notices_to: &NoticesTo) -> String {
+fn first_sender(notices_to: &DsnTarget) -> String {
     match notices_to {
-        NoticesTo::Known(sender) | NoticesTo::Unproven(sender) => sender.to_string(),
-        NoticesTo::Nobody => String::new(),
+        DsnTarget::Known(sender) | DsnTarget::Unproven(sender) => sender.to_string(),
+        DsnTarget::Nobody => String::new(),
     }
 }
 
@@ -109,7 +109,7 @@ fn forwarded_from(original: Option<&str>, recipient: &Mailbox) -> Option<String>
     original_address(original?).filter(|original| !original.eq_ignore_ascii_case(&recipient.to_string()))
 }
 
-fn told(last: &LastWords) -> String {
+fn describe_last_attempt(last: &RemoteOutcome) -> String {
     match (&last.remote, last.is_reply) {
         (Some(remote), true) => format!("{remote} said: {}", last.text),
         _ => format!("{} {}", last.status, last.text),

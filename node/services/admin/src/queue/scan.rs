@@ -18,13 +18,13 @@ pub(super) struct Scan<'s> {
     store: &'s Mailstore,
     group: GroupId,
     rows: Rows<'s>,
-    at: Place,
+    at: Cursor,
     /// The number of local deliveries that an earlier scan has read.
     known: usize,
     reads_undeliverable: bool,
 }
 
-enum Place {
+enum Cursor {
     /// After this many local deliveries, with the last of them.
     Here(usize, Option<Box<QueuedDelivery>>),
     Outbound(Option<OutboundName>),
@@ -37,7 +37,7 @@ impl<'s> Scan<'s> {
             store: &context.store,
             group,
             rows: Rows::new(&context.directory, group),
-            at: Place::Here(0, None),
+            at: Cursor::Here(0, None),
             known: 0,
             reads_undeliverable: false,
         }
@@ -51,7 +51,7 @@ impl<'s> Scan<'s> {
 
     /// Returns the next rows, possibly empty, or `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
-        if let Place::Here(read, last) = &mut self.at {
+        if let Cursor::Here(read, last) = &mut self.at {
             let mut page = self.store.queued(self.group, u64::MAX, last.as_deref()).await?;
             if !page.is_empty() {
                 let new = page.iter().skip(self.known.saturating_sub(*read));
@@ -59,10 +59,10 @@ impl<'s> Scan<'s> {
                 (*read, *last) = (*read + page.len(), page.pop().map(Box::new));
                 return Ok(Some(rows));
             }
-            self.at = Place::Outbound(None);
+            self.at = Cursor::Outbound(None);
         }
         let (queue, mut rows) = (self.store.outbound(self.group), Vec::new());
-        if let (Place::Outbound(after), true) = (&mut self.at, self.store.outbound_groups().contains(&self.group)) {
+        if let (Cursor::Outbound(after), true) = (&mut self.at, self.store.outbound_groups().contains(&self.group)) {
             let page = queue.page(*after).await?;
             if let Some(last) = page.last() {
                 *after = Some(last.name);
@@ -71,9 +71,9 @@ impl<'s> Scan<'s> {
                 }
                 return Ok(Some(rows));
             }
-            self.at = Place::Undeliverable(None);
+            self.at = Cursor::Undeliverable(None);
         }
-        let (Place::Undeliverable(after), true) = (&mut self.at, self.reads_undeliverable) else {
+        let (Cursor::Undeliverable(after), true) = (&mut self.at, self.reads_undeliverable) else {
             return Ok(None);
         };
         let page = queue.undeliverable(*after).await?;
@@ -85,20 +85,20 @@ impl<'s> Scan<'s> {
         Ok(Some(rows))
     }
 
-    /// Returns the cursor after a page, for [`Self::go_on_from`].
+    /// Returns the cursor after a page, for [`Self::resume_from`].
     pub(super) fn place(&self) -> String {
         let written = |name: &OutboundName| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
         match &self.at {
-            Place::Here(read, _) => read.to_string(),
-            Place::Outbound(None) => usize::MAX.to_string(),
-            Place::Outbound(Some(name)) => written(name),
-            Place::Undeliverable(None) => UNDELIVERABLE.to_owned(),
-            Place::Undeliverable(Some(name)) => format!("{UNDELIVERABLE} {}", written(name)),
+            Cursor::Here(read, _) => read.to_string(),
+            Cursor::Outbound(None) => usize::MAX.to_string(),
+            Cursor::Outbound(Some(name)) => written(name),
+            Cursor::Undeliverable(None) => UNDELIVERABLE.to_owned(),
+            Cursor::Undeliverable(Some(name)) => format!("{UNDELIVERABLE} {}", written(name)),
         }
     }
 
     /// Resumes at a cursor. Returns `None` if `place` is invalid.
-    pub(super) fn go_on_from(&mut self, place: &str) -> Option<()> {
+    pub(super) fn resume_from(&mut self, place: &str) -> Option<()> {
         let name = |queued_ms: &str, delivery, number: &str| {
             Some(OutboundName {
                 queued_ms: queued_ms.parse().ok()?,
@@ -107,10 +107,10 @@ impl<'s> Scan<'s> {
             })
         };
         match place.split(' ').collect::<Vec<_>>()[..] {
-            [UNDELIVERABLE] => self.at = Place::Undeliverable(None),
-            [UNDELIVERABLE, ms, delivery, number] => self.at = Place::Undeliverable(Some(name(ms, delivery, number)?)),
+            [UNDELIVERABLE] => self.at = Cursor::Undeliverable(None),
+            [UNDELIVERABLE, ms, delivery, number] => self.at = Cursor::Undeliverable(Some(name(ms, delivery, number)?)),
             [read] => self.known = read.parse().ok()?,
-            [ms, delivery, number] => self.at = Place::Outbound(Some(name(ms, delivery, number)?)),
+            [ms, delivery, number] => self.at = Cursor::Outbound(Some(name(ms, delivery, number)?)),
             _ => return None,
         }
         Some(())

@@ -17,7 +17,7 @@ use mail_model::{AccountId, Address, GroupId, Level, LogPosition};
 use mailstore::front::{Freshness, RestoreError, RestoreFilter, RestoreMode, RestoreProgress, RestoreSelection};
 use mailstore::{Account, Mailstore};
 
-use super::Board;
+use super::JobProgress;
 use super::archive_end::{LiveArchive, ends_at};
 use super::gauge::ClusterGauge;
 use super::room::RoomGuard;
@@ -64,7 +64,7 @@ impl Job {
         &self,
         disks: &ScratchDisks,
         mut room: RoomGuard<ClusterGauge>,
-        board: &Board,
+        board: &JobProgress,
     ) -> anyhow::Result<()> {
         let names = self.open(GroupId::SYSTEM, disks, board).await?;
         let mut groups = BTreeMap::<GroupId, BTreeMap<AccountId, Source>>::new();
@@ -102,7 +102,7 @@ impl Job {
         self.order.at_ms.is_some() && !self.order.accept_gap
     }
 
-    async fn open(&self, group: GroupId, disks: &ScratchDisks, board: &Board) -> anyhow::Result<Opened> {
+    async fn open(&self, group: GroupId, disks: &ScratchDisks, board: &JobProgress) -> anyhow::Result<Opened> {
         board.say(format!("reading group {group} from the backup"));
         let progress = |done, all| board.say(format!("reading group {group} from the backup: step {done} of {all}"));
         let moment_ms = self.moment_ms();
@@ -218,7 +218,7 @@ impl Job {
         (past, opened): (&Account, &Opened),
         room: &mut RoomGuard<ClusterGauge>,
         row: &mut RestoredAccount,
-        board: &Board,
+        board: &JobProgress,
     ) -> anyhow::Result<()> {
         board.say(format!("{}: comparing", source.address));
         let (account, to) = self.target(source).await?;

@@ -32,13 +32,13 @@ pub struct Restores {
     disks: ScratchDisks,
     gauge: ClusterGauge,
     turn: Semaphore,
-    jobs: Mutex<BTreeMap<u64, Arc<Board>>>,
+    jobs: Mutex<BTreeMap<u64, Arc<JobProgress>>>,
 }
 
 /// The progress that a job shares with the polling tool.
-struct Board(Mutex<News>);
+struct JobProgress(Mutex<ProgressState>);
 
-struct News {
+struct ProgressState {
     doing: String,
     /// Finished accounts that the tool may not have yet, and how many came before them.
     accounts: VecDeque<RestoredAccount>,
@@ -57,13 +57,13 @@ impl Restores {
         }
     }
 
-    fn jobs(&self) -> MutexGuard<'_, BTreeMap<u64, Arc<Board>>> {
+    fn jobs(&self) -> MutexGuard<'_, BTreeMap<u64, Arc<JobProgress>>> {
         self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns the number of the job, or `None` if too many wait.
     pub fn start(self: &Arc<Self>, job: Job) -> Option<u64> {
-        let (number, board) = (rand::random(), Arc::new(Board::new()));
+        let (number, board) = (rand::random(), Arc::new(JobProgress::new()));
         let mut jobs = self.jobs();
         if jobs.values().filter(|other| other.news().outcome.is_none()).count() >= RESTORE_JOBS_MAX {
             return None;
@@ -98,9 +98,9 @@ impl Restores {
     }
 }
 
-impl Board {
+impl JobProgress {
     fn new() -> Self {
-        Self(Mutex::new(News {
+        Self(Mutex::new(ProgressState {
             doing: "waiting for another restore".to_owned(),
             accounts: VecDeque::new(),
             forgotten: 0,
@@ -109,7 +109,7 @@ impl Board {
         }))
     }
 
-    fn news(&self) -> MutexGuard<'_, News> {
+    fn news(&self) -> MutexGuard<'_, ProgressState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -160,7 +160,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_report_may_be_lost_and_each_question_keeps_the_job_alive() {
-        let (board, began) = (Board::new(), Instant::now());
+        let (board, began) = (JobProgress::new(), Instant::now());
         (0..=RESTORED_FOLDERS_PER_REPLY).for_each(|_| board.finished(RestoredAccount::default()));
         board.news().outcome = Some(Ok(()));
         let told = |known| {

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use inspect::amounts::bytes as shown;
 use mail_model::GroupId;
-use mailstore::front::RestoreRoom;
+use mailstore::front::RestoreSpace;
 use shelf::limits::WAL_BYTES_MAX;
 use tokio::time::{Instant, sleep};
 
@@ -137,7 +137,7 @@ impl<G: Gauge> RoomGuard<G> {
     }
 }
 
-impl<G: Gauge> RestoreRoom for RoomGuard<G> {
+impl<G: Gauge> RestoreSpace for RoomGuard<G> {
     async fn reserve(&mut self, group: GroupId, bytes: u64) -> Result<(), String> {
         let checked = self.estimate(group, bytes).await.check();
         checked.map_err(|refusal| format!("stopped: the next part of {refusal}"))?;

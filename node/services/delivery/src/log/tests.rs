@@ -234,7 +234,7 @@ fn a_record_without_room_is_dropped_at_once() {
         log.record(record(number, "a@demo.test"));
     }
     let kept: Vec<_> = taken.try_iter().collect();
-    assert!(matches!(kept.as_slice(), [Order::Write(first)] if first.id == "id-0"));
+    assert!(matches!(kept.as_slice(), [WriterCommand::Write(first)] if first.id == "id-0"));
 }
 
 #[tokio::test]

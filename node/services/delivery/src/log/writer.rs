@@ -21,7 +21,7 @@ use super::record::DeliveryRecord;
 use super::repeats::{Line, Repeats};
 
 /// A command for the writer thread.
-pub(super) enum Order {
+pub(super) enum WriterCommand {
     /// Write a record.
     Write(Box<DeliveryRecord>),
     /// Signal when all earlier records are written.
@@ -49,7 +49,7 @@ impl Writer {
     }
 
     /// Works until the last handle is gone and everything is written.
-    pub(super) fn run(mut self, orders: &Receiver<Order>) {
+    pub(super) fn run(mut self, orders: &Receiver<WriterCommand>) {
         let mut lines = Vec::new();
         let mut flushes = Vec::new();
         let mut tended = Instant::now();
@@ -68,8 +68,8 @@ impl Writer {
             for order in std::iter::once(first).chain(orders.try_iter()).take(RECORDS_PER_WRITE) {
                 taken += 1;
                 match order {
-                    Order::Write(record) => lines.extend(self.repeats.pass(*record)),
-                    Order::Flush(done) => flushes.push(done),
+                    WriterCommand::Write(record) => lines.extend(self.repeats.pass(*record)),
+                    WriterCommand::Flush(done) => flushes.push(done),
                 }
             }
             self.write(&lines);

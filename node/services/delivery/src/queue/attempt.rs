@@ -14,11 +14,11 @@ use super::{QueueWorker, Settled, Undeliverable};
 /// Deliveries that leave the queue.
 pub(super) type Done<'q> = Vec<(&'q QueuedDelivery, Settled)>;
 /// Deliveries that stay, each with the group where its account is now.
-type PutOff<'q> = Vec<(&'q QueuedDelivery, GroupId)>;
+type DeferredDeliveries<'q> = Vec<(&'q QueuedDelivery, GroupId)>;
 
 /// Why attempts are made.
 #[derive(Clone, Copy)]
-pub(super) enum Occasion {
+pub(super) enum AttemptTrigger {
     /// The deliveries are due.
     Due { now_ms: u64 },
     /// An administrator asks for an extra attempt. It is never the last one.
@@ -29,10 +29,10 @@ pub(super) enum Occasion {
 pub(super) struct Attempts<'w, 'q> {
     worker: &'w QueueWorker,
     queue: &'w GroupQueue,
-    occasion: Occasion,
+    occasion: AttemptTrigger,
     out_of_reach: &'w mut BTreeSet<GroupId>,
     done: Done<'q>,
-    put_off: PutOff<'q>,
+    put_off: DeferredDeliveries<'q>,
 }
 
 impl<'w, 'q> Attempts<'w, 'q> {
@@ -40,7 +40,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
     pub(super) fn new(
         worker: &'w QueueWorker,
         queue: &'w GroupQueue,
-        occasion: Occasion,
+        occasion: AttemptTrigger,
         out_of_reach: &'w mut BTreeSet<GroupId>,
     ) -> Self {
         Self {
@@ -53,7 +53,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
         }
     }
 
-    pub(super) fn end(self) -> (Done<'q>, PutOff<'q>) {
+    pub(super) fn end(self) -> (Done<'q>, DeferredDeliveries<'q>) {
         (self.done, self.put_off)
     }
 
@@ -101,7 +101,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
         }
         let delivered = self.queue.deliver(batch).await;
         if let Err(BatchError::Target(error)) = &delivered
-            && is_for_now(error)
+            && is_temporary(error)
         {
             self.out_of_reach.insert(target);
         }
@@ -137,9 +137,9 @@ impl<'w, 'q> Attempts<'w, 'q> {
         }
         let account = self.worker.store.account(row.account, row.group);
         let freshness = match self.occasion {
-            Occasion::Due { .. } => Freshness::Seen,
+            AttemptTrigger::Due { .. } => Freshness::Seen,
             // The administrator may have raised the quota a moment ago.
-            Occasion::Asked => Freshness::Latest,
+            AttemptTrigger::Asked => Freshness::Latest,
         };
         let quota = account.quota(freshness).await;
         if let Err(StoreError::Unavailable(_)) = quota {
@@ -176,8 +176,8 @@ impl<'w, 'q> Attempts<'w, 'q> {
 
 /// Whether an attempt made now is the last. The first attempt after the queue was left unprocessed for a long time never is: all
 /// groups may have been down as long, and may be about to return.
-fn is_last_attempt(row: &QueuedRow, occasion: Occasion) -> bool {
-    let Occasion::Due { now_ms } = occasion else {
+fn is_last_attempt(row: &QueuedRow, occasion: AttemptTrigger) -> bool {
+    let AttemptTrigger::Due { now_ms } = occasion else {
         return false;
     };
     let was_seen_to = now_ms.saturating_sub(row.next_ms) <= QUEUE_RETRY_MS_MAX;
@@ -185,7 +185,7 @@ fn is_last_attempt(row: &QueuedRow, occasion: Occasion) -> bool {
 }
 
 /// Whether the error means that the group temporarily accepts nothing.
-fn is_for_now(error: &StoreError) -> bool {
+fn is_temporary(error: &StoreError) -> bool {
     matches!(
         error,
         StoreError::Unavailable(_) | StoreError::NoSpace(_) | StoreError::Uncertain(_)

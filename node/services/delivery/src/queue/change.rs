@@ -13,7 +13,7 @@ use mailstore::StoreError;
 use mailstore::front::{GroupQueue, QueueBatch, QueuedDelivery};
 use tokio::time::Instant;
 
-use super::attempt::{Attempts, Done, Occasion};
+use super::attempt::{AttemptTrigger, Attempts, Done};
 use super::{QueueWorker, Settled, Undeliverable};
 use crate::limits::QUEUE_CHANGED_WITHIN;
 
@@ -130,7 +130,7 @@ impl Change<'_> {
             if self.is_late() {
                 break;
             }
-            let mut attempts = Attempts::new(self.worker, &self.queue, Occasion::Asked, &mut self.out_of_reach);
+            let mut attempts = Attempts::new(self.worker, &self.queue, AttemptTrigger::Asked, &mut self.out_of_reach);
             attempts.make(batch).await;
             done.extend(attempts.end().0);
         }

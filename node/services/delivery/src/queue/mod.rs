@@ -135,7 +135,7 @@ impl QueueWorker {
             if page.is_empty() {
                 break;
             }
-            let mut attempts = Attempts::new(self, &queue, attempt::Occasion::Due { now_ms }, &mut out_of_reach);
+            let mut attempts = Attempts::new(self, &queue, attempt::AttemptTrigger::Due { now_ms }, &mut out_of_reach);
             for batch in QueueBatch::all_of(&page) {
                 attempts.make(batch).await;
             }

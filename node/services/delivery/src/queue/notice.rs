@@ -1,14 +1,14 @@
 //! DSNs for queued deliveries that have ended: their recipients and content.
 
-use mail_message::{Notice, NoticeAction, Reported, was_authenticated};
+use mail_message::{Notice, NoticeAction, ReportedRecipient, was_authenticated};
 use mail_model::{Mailbox, StatusCode};
 use mailstore::front::{GroupQueue, OwnMessage, QueuedDelivery};
-use mailstore::record::{AskedNotices, NoticesTo, QueuedRow};
+use mailstore::record::{DsnTarget, QueuedRow, RequestedDsn};
 use mailstore::{DeliveryKey, StoreError};
 
 use super::{QueueWorker, Settled, Undeliverable};
-use crate::Untold;
-use crate::notifier::Readers;
+use crate::NotifyError;
+use crate::notifier::NoticeRecipients;
 use crate::success::SUCCESS;
 
 /// The enhanced status code (RFC 3463), and the reason in words.
@@ -28,12 +28,12 @@ impl QueueWorker {
         queue: &GroupQueue,
         delivery: &QueuedDelivery,
         how: Settled,
-    ) -> Result<(), Untold> {
+    ) -> Result<(), NotifyError> {
         let Some((readers, key)) = self.readers(delivery, how).await? else {
             return Ok(());
         };
         let (row, date) = (delivery.row(), self.zone.now());
-        let AskedNotices { message, recipient } = row.asked.clone().unwrap_or_default();
+        let RequestedDsn { message, recipient } = row.asked.clone().unwrap_or_default();
         let (action, status, words) = match how {
             Settled::Placed(_) => (NoticeAction::Delivered, SUCCESS, String::new()),
             Settled::Undeliverable(why) => {
@@ -55,7 +55,7 @@ impl QueueWorker {
             arrived: row.date,
             date,
             action,
-            recipients: &[Reported {
+            recipients: &[ReportedRecipient {
                 address: &row.recipient,
                 original: recipient.original.as_deref(),
                 has_copy: false,
@@ -79,7 +79,11 @@ impl QueueWorker {
 
     /// Returns the recipients and the key of the DSN. It goes to the sender, or for a failure to the postmaster if the sender
     /// cannot be notified.
-    async fn readers(&self, delivery: &QueuedDelivery, how: Settled) -> Result<Option<(Readers, DeliveryKey)>, Untold> {
+    async fn readers(
+        &self,
+        delivery: &QueuedDelivery,
+        how: Settled,
+    ) -> Result<Option<(NoticeRecipients, DeliveryKey)>, NotifyError> {
         let row = delivery.row();
         let wanted = row.asked.clone().unwrap_or_default().recipient.wanted();
         let is_owed = match how {
@@ -95,10 +99,10 @@ impl QueueWorker {
         let mut readers = self.notifier.sender(&sender).await?;
         if row.is_restored {
             // Another site may have had this notice from the former cluster.
-            readers = readers.and_then(Readers::here);
+            readers = readers.and_then(NoticeRecipients::here);
         }
         Ok(Some(match (readers, how) {
-            (Some(readers), _) if matches!(sender, NoticesTo::Known(_)) => (readers, delivery.notice_key()),
+            (Some(readers), _) if matches!(sender, DsnTarget::Known(_)) => (readers, delivery.notice_key()),
             // Anybody can forge a sender, and DSNs bypass the quota.
             (Some(readers), _) => (readers, delivery.daily_key()),
             (None, Settled::Placed(_)) => return Ok(None),
@@ -111,11 +115,11 @@ impl QueueWorker {
     }
 }
 
-fn sender_of(row: &QueuedRow) -> NoticesTo {
+fn sender_of(row: &QueuedRow) -> DsnTarget {
     match Mailbox::parse(&row.sender) {
-        Some(sender) if row.asked.is_some() || was_authenticated(&row.prefix) => NoticesTo::Known(sender),
-        Some(sender) => NoticesTo::Unproven(sender),
-        None => NoticesTo::Nobody,
+        Some(sender) if row.asked.is_some() || was_authenticated(&row.prefix) => DsnTarget::Known(sender),
+        Some(sender) => DsnTarget::Unproven(sender),
+        None => DsnTarget::Nobody,
     }
 }
 

@@ -16,7 +16,7 @@ use mailstore::front::{
     Accepted, Account, DeliverRecipient, Deliveries, Delivery, DeliveryCloser, ErrorClass, Freshness, StoreError,
 };
 use mailstore::limits::{QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN, QUEUED_MS};
-use mailstore::record::AskedNotices;
+use mailstore::record::RequestedDsn;
 use mailstore::testing::{ANN, BOB, Cluster, DATE, Fault, ONE, TWO, message, name, noise, uid};
 use mailstore::{DeliveryId, DeliveryKey, Mailstore};
 use node_base::testing::settings;
@@ -25,7 +25,7 @@ use proptest::prelude::*;
 
 use super::QueueWorker;
 use crate::log::{DeliveryLog, LoggedOutcome, Query};
-use crate::{Notifier, WayOut};
+use crate::{Notifier, RelayPolicy};
 
 const THREE: GroupId = GroupId(3);
 const CAT: AccountId = AccountId(13);
@@ -84,7 +84,7 @@ impl World {
             dkim: dkim::Dkim::default(),
             store: cluster.mailstore().clone(),
             directory: directory.clone(),
-            way_out: WayOut::default(),
+            way_out: RelayPolicy::default(),
         };
         let worker = QueueWorker::over(notifier, delivery_log.clone(), settings(), ClusterZone::default());
         Self {
@@ -425,7 +425,7 @@ fn enqueue(world: &World, sender: &str, account: AccountId) {
     enqueue_with(world, sender, account, "", None);
 }
 
-fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, asked: Option<AskedNotices>) {
+fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, asked: Option<RequestedDsn>) {
     let to = EnqueueFor {
         account,
         group: TWO,

@@ -10,7 +10,7 @@ use mailstore::StoreError;
 use mailstore::command::SomeRecipients;
 use mailstore::front::OutboundQueue;
 use mailstore::query::UndeliverableEntry;
-use mailstore::record::{NoticesTo, Undeliverable};
+use mailstore::record::{DsnTarget, Undeliverable};
 
 pub use self::expiry::UndeliverableExpiry;
 #[cfg(any(test, feature = "testing"))]
@@ -91,8 +91,8 @@ fn record(context: &DeliveryContext, message: &Undeliverable, recipient: String,
         tls: false,
         helo: None,
         sender: match &message.envelope.notices_to {
-            NoticesTo::Known(sender) | NoticesTo::Unproven(sender) => sender.to_string(),
-            NoticesTo::Nobody => String::new(),
+            DsnTarget::Known(sender) | DsnTarget::Unproven(sender) => sender.to_string(),
+            DsnTarget::Nobody => String::new(),
         },
         recipient,
         accounts: Vec::new(),

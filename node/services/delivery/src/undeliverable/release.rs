@@ -10,7 +10,7 @@ use mail_model::{Host, Mailbox, RecipientDsn, ReversePath};
 use mailstore::StoreError;
 use mailstore::command::{OutgoingTo, SomeRecipients};
 use mailstore::front::{OutboundQueue, OwnRecipient};
-use mailstore::record::{Forwarded, LocalCopy, NoticesTo, OutboundEnvelope, StoredSender, Undeliverable};
+use mailstore::record::{DsnTarget, Forwarded, LocalCopy, OutboundEnvelope, StoredSender, Undeliverable};
 
 use super::record;
 use crate::log::LoggedOutcome;
@@ -147,8 +147,8 @@ fn elsewhere(
 
 fn first_sender(message: &Undeliverable) -> Option<&Mailbox> {
     match &message.envelope.notices_to {
-        NoticesTo::Known(sender) | NoticesTo::Unproven(sender) => Some(sender),
-        NoticesTo::Nobody => None,
+        DsnTarget::Known(sender) | DsnTarget::Unproven(sender) => Some(sender),
+        DsnTarget::Nobody => None,
     }
 }
 
@@ -161,7 +161,7 @@ async fn envelope(
     let Some(sender) = first_sender(message) else {
         return Ok((envelope, stored));
     };
-    envelope.notices_to = NoticesTo::Unproven(sender.clone());
+    envelope.notices_to = DsnTarget::Unproven(sender.clone());
     if let ReversePath::Mailbox(rewritten) = &message.envelope.sender
         && let (Host::Domain(ours), true) = (rewritten.host(), rewritten != sender)
     {

@@ -80,7 +80,7 @@ pub(super) struct Caches<'a> {
 }
 
 /// The data read for a message, except its body.
-pub(super) struct Known<'a> {
+pub(super) struct MessageData<'a> {
     hot: &'a HotRow,
     /// If it is needed.
     pub(super) cold: Option<&'a ColdRow>,
@@ -92,7 +92,7 @@ pub(super) struct Known<'a> {
     pub(super) fields: Option<&'a [u8]>,
 }
 
-impl<'a> Known<'a> {
+impl<'a> MessageData<'a> {
     /// Reads what is needed out of `summary`, in the form that the client of `selected` expects.
     pub(super) async fn read_for(
         selected: &Selected,
@@ -142,7 +142,7 @@ pub(super) fn write_small(
     out: &mut BytesMut,
     position: usize,
     items: &[FetchItem],
-    known: Option<&Known<'_>>,
+    known: Option<&MessageData<'_>>,
 ) {
     let mut reply = FetchReply::begin(out, seq_at(position));
     for item in items {
@@ -157,7 +157,7 @@ fn write_small_item(
     out: &mut BytesMut,
     position: usize,
     item: &FetchItem,
-    known: Option<&Known<'_>>,
+    known: Option<&MessageData<'_>>,
 ) {
     let Some(entry) = selected.view.entries().get(position) else {
         return;
@@ -169,9 +169,9 @@ fn write_small_item(
         (FetchItem::InternalDate, Some(known), _) => reply.internal_date(out, known.hot.date),
         (FetchItem::Size, Some(known), _) => reply.size(out, known.hot.size.into()),
         (FetchItem::ModSeq, Some(known), _) => reply.modseq(out, selected.view.modseq(known.hot.modseq)),
-        (FetchItem::EmailId, Some(Known { cold: Some(cold), .. }), _) => reply.email_id(out, cold.email),
-        (FetchItem::ThreadId, Some(Known { cold: Some(cold), .. }), _) => reply.thread_id(out, cold.thread),
-        (FetchItem::SaveDate, Some(Known { cold: Some(cold), .. }), _) => {
+        (FetchItem::EmailId, Some(MessageData { cold: Some(cold), .. }), _) => reply.email_id(out, cold.email),
+        (FetchItem::ThreadId, Some(MessageData { cold: Some(cold), .. }), _) => reply.thread_id(out, cold.thread),
+        (FetchItem::SaveDate, Some(MessageData { cold: Some(cold), .. }), _) => {
             reply.save_date(out, selected.zone.date_of(cold.saved_ms))
         }
         (FetchItem::Envelope, Some(known), _) => reply.envelope(out, &known.envelope),
@@ -187,11 +187,11 @@ fn write_small_item(
         }
         (
             FetchItem::Section(item),
-            Some(Known {
+            Some(MessageData {
                 fields: Some(fields), ..
             }),
             _,
-        ) => section::write_kept(out, reply, item, fields),
+        ) => section::write_cached(out, reply, item, fields),
         _ => {}
     }
 }
@@ -206,7 +206,7 @@ pub(super) async fn write(
     octets: &Octets,
     caches: Caches<'_>,
 ) -> Result<(), Failure> {
-    let mut known = Known::read_for(selected, items, octets.summary(), needs).await?;
+    let mut known = MessageData::read_for(selected, items, octets.summary(), needs).await?;
     known.cold = Some(octets.cold_row());
     binary::check_encodings(items, known.structure.as_ref())?;
     let (mark, sent) = (channel.out.len(), channel.sent());
@@ -232,7 +232,7 @@ async fn write_items(
     selected: &Selected,
     position: usize,
     items: &[FetchItem],
-    known: &Known<'_>,
+    known: &MessageData<'_>,
     octets: &Octets,
     caches: Caches<'_>,
 ) -> Result<(), Cut> {
@@ -306,7 +306,7 @@ mod tests {
         let mut old = StructureRow::decode(&stored.bytes).unwrap();
         (old.parser_version, old.structure.parts[0].mime.encoding) = (3, None);
         stored.bytes = old.encode();
-        let known = Known::read(&account, &summary, Needs::of(&[FetchItem::BodyStructure]))
+        let known = MessageData::read(&account, &summary, Needs::of(&[FetchItem::BodyStructure]))
             .await
             .unwrap();
         assert_eq!(

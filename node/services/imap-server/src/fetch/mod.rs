@@ -42,14 +42,14 @@ use mailstore::command::StoreMode;
 use mailstore::front::{FieldList, Fields, MailboxView};
 use mailstore::query::{Details, Summary};
 use mailstore::record::ColdRow;
-use message::{Caches, Known, Needs};
+use message::{Caches, MessageData, Needs};
 use octets::Octets;
 
 use super::error::Failure;
 use super::limits::{BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE, MESSAGES_PER_TURN, MESSAGES_READ_AHEAD};
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::rows::{Page, Pages};
-use super::selected::{Selected, Telling};
+use super::selected::{Selected, UpdateMode};
 use super::selection::positions;
 use super::session::Session;
 use super::unreadable;
@@ -74,7 +74,8 @@ impl Session {
         let positions = self.asked_for(&command).await?;
         let sent = self.send_answers(&command.items, &positions).await?;
         if command.sets_seen() && self.selected()?.is_writable() {
-            self.set_seen(&sent.unseen, Telling::during(command.numbering)).await?;
+            self.set_seen(&sent.unseen, UpdateMode::during(command.numbering))
+                .await?;
         }
         if sent.damaged {
             let text = "some of the messages are damaged, the administrator has been told";
@@ -129,7 +130,7 @@ impl Session {
         Ok(answers.sent)
     }
 
-    async fn set_seen(&mut self, uids: &[Uid], telling: Telling) -> Result<(), Failure> {
+    async fn set_seen(&mut self, uids: &[Uid], telling: UpdateMode) -> Result<(), Failure> {
         let Some(selected) = self.selected.as_mut().filter(|_| !uids.is_empty()) else {
             return Ok(());
         };
@@ -141,7 +142,7 @@ impl Session {
             .await;
         stored.map_err(Failure::of_selected)?;
         let channel = &mut self.channel;
-        Ok(selected.tell_soon(channel, telling).await?)
+        Ok(selected.try_report_updates(channel, telling).await?)
     }
 }
 
@@ -179,7 +180,7 @@ impl Answers<'_> {
             self.channel.check()?;
             for at in turn {
                 message::write_small(self.selected, &mut self.channel.out, *at, self.items, None);
-                self.channel.relieve().await?;
+                self.channel.flush_if_full().await?;
             }
             if turn.len() == MESSAGES_PER_TURN {
                 tokio::task::yield_now().await;
@@ -243,13 +244,13 @@ impl Answers<'_> {
                 match downgraded(&self.selected.view, summary.uid).await {
                     Ok(details) => summary = details.summary,
                     Err(error) => {
-                        self.pass_over(at, error).await?;
+                        self.skip_message(at, error).await?;
                         continue;
                     }
                 }
                 self.sent.downgraded.push(summary.uid);
             }
-            match Known::read_for(self.selected, self.items, &summary, needs).await {
+            match MessageData::read_for(self.selected, self.items, &summary, needs).await {
                 Ok(mut known) => {
                     known.fields = fields;
                     known.cold = cold.get(nth).and_then(Option::as_ref);
@@ -258,9 +259,9 @@ impl Answers<'_> {
                     if fields.is_some() {
                         self.note_sent(at);
                     }
-                    self.channel.relieve().await?;
+                    self.channel.flush_if_full().await?;
                 }
-                Err(error) => self.pass_over(at, error).await?,
+                Err(error) => self.skip_message(at, error).await?,
             }
         }
         Ok(())
@@ -304,9 +305,9 @@ impl Answers<'_> {
             match written {
                 Ok(()) => {
                     self.note_sent(at);
-                    self.channel.relieve().await?;
+                    self.channel.flush_if_full().await?;
                 }
-                Err(Failure::Store(error)) => self.pass_over(at, error).await?,
+                Err(Failure::Store(error)) => self.skip_message(at, error).await?,
                 Err(failure) => return Err(failure),
             }
         }
@@ -321,7 +322,7 @@ impl Answers<'_> {
     }
 
     /// Skips a message that is expunged or unreadable. Returns any other error.
-    async fn pass_over(&mut self, at: usize, error: StoreError) -> Result<(), Failure> {
+    async fn skip_message(&mut self, at: usize, error: StoreError) -> Result<(), Failure> {
         match error {
             StoreError::Expunged => self.sent.gone = true,
             error if error.is_unreadable() => {

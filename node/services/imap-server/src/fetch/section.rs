@@ -78,7 +78,7 @@ pub(super) async fn write(
 }
 
 /// Writes a section from the `fields` that an earlier FETCH cached.
-pub(super) fn write_kept(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem, fields: &[u8]) {
+pub(super) fn write_cached(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem, fields: &[u8]) {
     let part = slice(fields, 0, &cut(&(0..fields.len() as u64), item.partial));
     reply.section(out, item, part.len() as u64);
     out.extend_from_slice(part);

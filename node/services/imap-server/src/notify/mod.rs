@@ -19,7 +19,7 @@ use super::condstore::Tracking;
 use super::error::Failure;
 use super::limits::NOTIFIED_MESSAGES_MAX;
 use super::outcome::{CommandResult, Done};
-use super::selected::Telling;
+use super::selected::UpdateMode;
 use super::session::Session;
 
 /// The subscription of the last NOTIFY. The default is NOTIFY NONE.
@@ -32,17 +32,17 @@ pub(super) struct Notifying {
 
 impl Notifying {
     /// The updates that may be sent between commands (section 6.1).
-    pub(super) fn between_commands(&self) -> Telling {
+    pub(super) fn between_commands(&self) -> UpdateMode {
         match &self.wishes.selected {
-            Some(events) if events.is_delayed => Telling::NO_EXPUNGES,
-            _ => Telling::ALL,
+            Some(events) if events.is_delayed => UpdateMode::NO_EXPUNGES,
+            _ => UpdateMode::ALL,
         }
     }
 
     /// Narrows `telling` to the subscribed events.
-    pub(super) fn narrow(&self, telling: Telling) -> Option<Telling> {
+    pub(super) fn narrow(&self, telling: UpdateMode) -> Option<UpdateMode> {
         let flags = self.wishes.selected.as_ref()?.flags;
-        Some(Telling { flags, ..telling })
+        Some(UpdateMode { flags, ..telling })
     }
 
     pub(super) fn watch(&mut self) -> Option<&mut AccountWatch> {
@@ -67,9 +67,9 @@ impl Session {
         if wishes.wants_others() {
             let watch = self.account()?.watch(wishes.wants_metadata()).await?;
             // The new watch has begun before the old one ends.
-            self.tell_watched(Freshness::Latest).await?;
+            self.report_watched(Freshness::Latest).await?;
             if wishes.status {
-                self.tell_first_status(&wishes, &watch).await?;
+                self.report_initial_status(&wishes, &watch).await?;
             }
             watched = Some(Watched::new(watch));
         }
@@ -78,7 +78,7 @@ impl Session {
             selected.unfetched_from = selected.view.uid_next();
             if wishes.is_set {
                 selected
-                    .tell(&mut self.channel, Freshness::Latest, Telling::ALL)
+                    .tell(&mut self.channel, Freshness::Latest, UpdateMode::ALL)
                     .await?;
             }
         }

@@ -77,7 +77,7 @@ impl Session {
     }
 
     /// The change that a command is about to make, if the watch will see it.
-    pub(in super::super) fn foresee(&mut self, command: &Command) -> Option<(Own, ModSeq)> {
+    pub(in super::super) fn expected_change(&mut self, command: &Command) -> Option<(Own, ModSeq)> {
         let watch = self.notifying.as_mut()?.watch()?;
         Own::of(command).zip(watch.rests_at())
     }
@@ -90,7 +90,7 @@ impl Session {
     }
 
     /// The answer to NOTIFY SET STATUS (section 3.1).
-    pub(super) async fn tell_first_status(&mut self, wishes: &Notify, watch: &AccountWatch) -> Result<(), Failure> {
+    pub(super) async fn report_initial_status(&mut self, wishes: &Notify, watch: &AccountWatch) -> Result<(), Failure> {
         let selected = self.selected_id();
         let others = watch.list().mailboxes.iter();
         for info in others.filter(|info| !info.no_select && Some(info.id) != selected) {
@@ -103,28 +103,28 @@ impl Session {
                 items.extend(events.flags.then_some(StatusItem::Unseen));
                 let has_modseq = (events.flags && self.offers_condstore()) || self.tracking != Tracking::Off;
                 items.extend(has_modseq.then_some(StatusItem::HighestModSeq));
-                self.tell_status(&name, info, &items).await?;
-                self.channel.relieve().await?;
+                self.report_status(&name, info, &items).await?;
+                self.channel.flush_if_full().await?;
             }
         }
         Ok(())
     }
 
     /// Reports the changes that the watch finds, if there is a watch.
-    pub(in super::super) async fn tell_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
+    pub(in super::super) async fn report_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
         let Some(mut notifying) = self.notifying.take() else {
             return Ok(());
         };
         let told = match &mut notifying.watched {
             // Boxed to keep the future of other sessions small.
-            Some(watched) => Box::pin(self.tell_changes(&notifying.wishes, watched, freshness)).await,
+            Some(watched) => Box::pin(self.report_changes(&notifying.wishes, watched, freshness)).await,
             None => Ok(()),
         };
         self.notifying = Some(notifying);
         told
     }
 
-    async fn tell_changes(
+    async fn report_changes(
         &mut self,
         wishes: &Notify,
         watched: &mut Watched,
@@ -155,14 +155,14 @@ impl Session {
                 Change::Messages { mailbox, before } if Some(mailbox) == selected => {
                     watched.passed_over.get_or_insert((mailbox, before));
                 }
-                change => self.tell_change(wishes, &watched.watch, change).await?,
+                change => self.report_change(wishes, &watched.watch, change).await?,
             }
-            self.channel.relieve().await?;
+            self.channel.flush_if_full().await?;
         }
         Ok(())
     }
 
-    async fn tell_change(&mut self, wishes: &Notify, watch: &AccountWatch, change: Change) -> Result<(), Failure> {
+    async fn report_change(&mut self, wishes: &Notify, watch: &AccountWatch, change: Change) -> Result<(), Failure> {
         let (list, encoding) = (watch.list(), self.machine.encoding());
         let wants_name = |name: &MailboxName| events_of(wishes, list, name).names;
         let mut tell_name = |name: &MailboxName, old_name: Option<&str>| {
@@ -205,7 +205,7 @@ impl Session {
                 };
                 let items = changed_items(events_of(wishes, list, &name), self.tracking, before.as_ref(), info);
                 if !items.is_empty() {
-                    self.tell_status(&name, info, &items).await?;
+                    self.report_status(&name, info, &items).await?;
                 }
             }
             Change::Name(_) | Change::Renamed { .. } | Change::Subscription(_) => {}

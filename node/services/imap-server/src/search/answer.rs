@@ -15,7 +15,7 @@ use super::super::session::Session;
 
 impl Session {
     /// `found` has positions in the order of the answer.
-    pub(super) async fn tell_found(
+    pub(super) async fn report_found(
         &mut self,
         tag: &Tag,
         search: &Search,

@@ -48,7 +48,7 @@ impl Session {
             });
         }
         let found = self.find(&command.key, &mut Clock::new()).await;
-        self.tell_found(tag, &command, found, write_search).await
+        self.report_found(tag, &command, found, write_search).await
     }
 
     /// The positions of the matching messages, ascending.
@@ -61,7 +61,7 @@ impl Session {
         } else {
             open
         };
-        let _turn = self.turn_if(!open.is_empty()).await?;
+        let _turn = self.permit_if(!open.is_empty()).await?;
         self.search_messages(&criteria, &open, &mut found, clock).await?;
         found.sort_unstable();
         Ok(found)

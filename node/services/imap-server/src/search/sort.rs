@@ -20,13 +20,13 @@ use super::found::{Excerpt, Message, aside};
 impl Session {
     pub(in super::super) async fn sort(&mut self, tag: &Tag, command: Sort) -> CommandResult {
         let sorted = self.sorted(&command).await;
-        self.tell_found(tag, &command.search, sorted, write_sort).await
+        self.report_found(tag, &command.search, sorted, write_sort).await
     }
 
     async fn sorted(&mut self, Sort { order, search }: &Sort) -> Result<Vec<usize>, Failure> {
         let mut clock = Clock::new();
         let found = self.find(&search.key, &mut clock).await?;
-        let _turn = self.turn_if(found.len() > LIGHT_MESSAGES_MAX).await?;
+        let _turn = self.permit_if(found.len() > LIGHT_MESSAGES_MAX).await?;
         let mut keys = Keys::default();
         self.visit_found(&found, order, &mut clock, |position, key| keys.add(position, key))
             .await?;

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use node_testing::node_that_screens;
 use screening::filters::testing::{FakeSpamd, Mood, inbound_with};
-use screening::learning::Teacher;
+use screening::learning::FilterTrainer;
 use screening::learning::limits::{ACCOUNT_LESSONS_MAX, LEARN_AFTER};
 use tokio::time::Instant;
 
@@ -15,7 +15,7 @@ async fn only_a_move_into_junk_or_out_of_it_teaches_and_only_later() {
     let spamd = FakeSpamd::start(Mood::Well).await;
     let node = node_that_screens(inbound_with(&[&spamd], &format!("learn_hosts = [{}]", spamd.host())), 1).await;
     let (teacher, mut given) = (
-        Teacher(node.services.screening.clone(), node.services.directory.clone()),
+        FilterTrainer(node.services.screening.clone(), node.services.directory.clone()),
         HashMap::new(),
     );
     let mut client = Client::logged_in(&node.services).await;

@@ -1,14 +1,14 @@
 //! Folders that a restore has put beside the others (incident i14).
 
 use mail_model::GroupId;
-use mailstore::front::{RestoreFilter, RestoreMode, RestoreRoom};
+use mailstore::front::{RestoreFilter, RestoreMode, RestoreSpace};
 use mailstore::testing::name;
 
 use super::condstore::Scene;
 
 struct Unlimited;
 
-impl RestoreRoom for Unlimited {
+impl RestoreSpace for Unlimited {
     async fn reserve(&mut self, _: GroupId, _: u64) -> Result<(), String> {
         Ok(())
     }

@@ -13,7 +13,7 @@ use instant_acme::{
 use mail_model::Domain;
 use rcgen::{CertificateParams, DistinguishedName, KeyPair};
 
-use super::plan::Setback;
+use super::plan::OrderError;
 use super::transport::Transport;
 
 /// The prefix of problem types (RFC 8555 section 6.7).
@@ -26,7 +26,7 @@ pub(super) enum Progress {
     /// It has issued this chain, in PEM.
     Issued(String),
     /// The order is invalid.
-    Refused(Setback),
+    Refused(OrderError),
 }
 
 /// Creates an account, which accepts the CA's terms. Returns its URL and its key (PKCS #8).
@@ -113,7 +113,7 @@ fn objects_to_replacing(error: &Error) -> bool {
 }
 
 /// Signals to the CA that these challenges are ready for validation.
-pub(super) async fn invite(account: &Account, url: &str, challenges: &[Challenge]) -> anyhow::Result<()> {
+pub(super) async fn set_challenges_ready(account: &Account, url: &str, challenges: &[Challenge]) -> anyhow::Result<()> {
     let mut order = account.order(url.to_owned()).await?;
     let mut authorizations = order.authorizations();
     while let Some(mut authorization) = authorizations.next().await.transpose()? {
@@ -132,7 +132,7 @@ pub(super) async fn invite(account: &Account, url: &str, challenges: &[Challenge
 }
 
 /// Polls the order, and requests the certificate for `key` (PKCS #8) once all names are validated.
-pub(super) async fn pursue(account: &Account, url: &str, names: &[Domain], key: &[u8]) -> anyhow::Result<Progress> {
+pub(super) async fn poll_order(account: &Account, url: &str, names: &[Domain], key: &[u8]) -> anyhow::Result<Progress> {
     let mut order = account.order(url.to_owned()).await?;
     if order.state().status == OrderStatus::Ready {
         let mut params = CertificateParams::new(Vec::from_iter(names.iter().map(Domain::to_string)))?;
@@ -156,10 +156,10 @@ fn kind(by_dns: bool) -> ChallengeType {
 }
 
 /// Why an order is invalid.
-async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<Setback> {
+async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<OrderError> {
     let mut setback = match &order.state().error {
         Some(problem) => of_problem(problem, names),
-        None => Setback::ending("the CA has ended the order"),
+        None => OrderError::ending("the CA has ended the order"),
     };
     setback.is_final = true;
     let mut authorizations = order.authorizations();
@@ -176,14 +176,14 @@ async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<Setback>
 }
 
 /// Classifies an error from the calls above for an order of these names.
-pub(super) fn setback(error: &anyhow::Error, names: &[Domain]) -> Setback {
+pub(super) fn setback(error: &anyhow::Error, names: &[Domain]) -> OrderError {
     match error.downcast_ref() {
         Some(Error::Api(problem)) => of_problem(problem, names),
-        other => Setback {
+        other => OrderError {
             reason: format!("{error:#}"),
             // The transport reports its failures as `Other`.
             is_outage: matches!(other, Some(Error::Other(_))),
-            ..Setback::default()
+            ..OrderError::default()
         },
     }
 }
@@ -192,7 +192,7 @@ fn kind_of(problem: &Problem) -> Option<&str> {
     problem.r#type.as_deref()?.strip_prefix(PROBLEM)
 }
 
-fn of_problem(problem: &Problem, names: &[Domain]) -> Setback {
+fn of_problem(problem: &Problem, names: &[Domain]) -> OrderError {
     let kind = kind_of(problem);
     let reason = said(problem.detail.as_deref(), problem.r#type.as_deref());
     let mut refused = BTreeMap::new();
@@ -210,7 +210,7 @@ fn of_problem(problem: &Problem, names: &[Domain]) -> Setback {
     // A CA returns `unauthorized` both for a deactivated account and for a failed challenge.
     let is_deactivated = kind == Some("unauthorized") && reason.contains("deactivated");
     let is_account_gone = kind == Some("accountDoesNotExist") || is_deactivated;
-    Setback {
+    OrderError {
         is_final: is_account_gone || kind == Some("rateLimited") || !refused.is_empty(),
         reason,
         refused,
@@ -232,13 +232,13 @@ mod tests {
 
     use super::*;
 
-    fn judged(kind: &str, detail: &str, subproblems: serde_json::Value) -> Setback {
+    fn judged(kind: &str, detail: &str, subproblems: serde_json::Value) -> OrderError {
         let problem = json!({ "type": format!("{PROBLEM}{kind}"), "detail": detail, "subproblems": subproblems });
         let error = Error::Api(serde_json::from_value(problem).unwrap());
         setback(&error.into(), &["a.org", "mail.a.org"].map(domain))
     }
 
-    fn refused(setback: &Setback) -> Vec<&str> {
+    fn refused(setback: &OrderError) -> Vec<&str> {
         setback.refused.keys().map(Domain::as_str).collect()
     }
 

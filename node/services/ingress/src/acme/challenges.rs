@@ -11,7 +11,7 @@ use axum::routing::get;
 use directory::Challenge;
 use mail_model::Domain;
 
-use super::{Acme, Known};
+use super::{Acme, AcmeState};
 use crate::dns::Texts;
 
 /// The route of http-01 (RFC 8555 section 8.3).
@@ -35,7 +35,7 @@ impl Acme {
     }
 
     /// From now on this node answers the challenges in `known`, and no others.
-    pub(super) fn publish(&self, known: Arc<Known>) {
+    pub(super) fn publish(&self, known: Arc<AcmeState>) {
         self.known.send_replace(Some(known));
         let record = |challenge| match challenge {
             Challenge::Dns { name, answer } => Some((Domain::new(&format!("_acme-challenge.{name}")).ok()?, answer)),

@@ -16,9 +16,9 @@ use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use super::kept::Kept;
+use super::kept::CertificateCache;
 use super::limits::ORDERS_EVERY;
-use super::{Acme, Known};
+use super::{Acme, AcmeState};
 
 /// Keeps this node's certificates and challenges in sync with the directory.
 pub struct CertificateFollower {
@@ -28,7 +28,7 @@ pub struct CertificateFollower {
     directory: Directory,
     state_dir: PathBuf,
     /// The certificates that this node serves.
-    kept: Mutex<Arc<Kept>>,
+    kept: Mutex<Arc<CertificateCache>>,
 }
 
 /// Whether the file matches the certificates that this node serves.
@@ -65,7 +65,7 @@ impl CertificateFollower {
         directory: Directory,
         state_dir: PathBuf,
     ) -> Self {
-        let kept = Kept::read(&state_dir);
+        let kept = CertificateCache::read(&state_dir);
         certificate.set_ordered(kept.identities());
         Self {
             local,
@@ -80,7 +80,7 @@ impl CertificateFollower {
     async fn round(&self, saved: &mut Saved) -> anyhow::Result<()> {
         let before = self.acme.known();
         let known = Arc::new(self.read(before.as_deref()).await?);
-        let has_same_names = |old: &Known| Arc::ptr_eq(&old.names, &known.names) && old.wrappers == known.wrappers;
+        let has_same_names = |old: &AcmeState| Arc::ptr_eq(&old.names, &known.names) && old.wrappers == known.wrappers;
         let before = before.filter(|old| has_same_names(old));
         if before.is_none() && self.install(known.clone()).await? {
             *saved = Saved::No;
@@ -100,7 +100,7 @@ impl CertificateFollower {
     }
 
     /// Reads the secret last, so that it has the wrapper of every key.
-    async fn read(&self, before: Option<&Known>) -> anyhow::Result<Known> {
+    async fn read(&self, before: Option<&AcmeState>) -> anyhow::Result<AcmeState> {
         let orders = self.directory.orders(Read::Local).await?;
         let names = match before.filter(|old| old.names.changes == orders.name_changes) {
             Some(old) => old.names.clone(),
@@ -108,7 +108,7 @@ impl CertificateFollower {
         };
         let keyring = self.directory.keyring(SecretName::CertificateKeys, Read::Local).await?;
         let open = |secret| Wrappers::open(&secret, self.local.plan.cluster, &self.local.key);
-        Ok(Known {
+        Ok(AcmeState {
             orders,
             names,
             wrappers: keyring.secret.and_then(open),
@@ -116,7 +116,7 @@ impl CertificateFollower {
     }
 
     /// Installs new certificates. Returns whether anything changed.
-    async fn install(&self, known: Arc<Known>) -> anyhow::Result<bool> {
+    async fn install(&self, known: Arc<AcmeState>) -> anyhow::Result<bool> {
         let (old, certificate) = (self.kept.lock().await.clone(), self.certificate.clone());
         let install = move || {
             let new = old.merged(&known.names.records, known.wrappers.as_ref()?, now_ms());

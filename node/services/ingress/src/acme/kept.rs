@@ -22,7 +22,7 @@ const FILE: &str = "certificates.json";
 
 /// The cached certificates, by name.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Kept(BTreeMap<String, Entry>);
+pub(super) struct CertificateCache(BTreeMap<String, Entry>);
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Entry {
@@ -34,14 +34,16 @@ struct Entry {
     key: String,
 }
 
-impl Kept {
+impl CertificateCache {
     /// An unreadable file counts as empty, because the directory has the same data. Blocks.
     pub(super) fn read(dir: &Path) -> Self {
         let path = dir.join(FILE);
         match fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?)) {
             Ok(kept) => return kept,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => tracing::warn!(path = %path.display(), %error, "failed to read the certificate cache, waiting for the directory"),
+            Err(error) => {
+                tracing::warn!(path = %path.display(), %error, "failed to read the certificate cache, waiting for the directory")
+            }
         }
         Self::default()
     }
@@ -115,7 +117,7 @@ mod tests {
     #[test]
     fn a_directory_that_is_behind_takes_nothing_away() {
         let wrappers = Wrappers::fresh();
-        let kept = Kept::default().merged(&directory(&wrappers, 2), &wrappers, 0);
+        let kept = CertificateCache::default().merged(&directory(&wrappers, 2), &wrappers, 0);
         let unreadable = directory(&Wrappers::fresh(), 3);
         for records in [directory(&wrappers, 1), BTreeMap::new(), unreadable] {
             assert!(kept.merged(&records, &wrappers, END_MS - 1) == kept);
@@ -130,12 +132,12 @@ mod tests {
     #[test]
     fn the_file_is_private_and_a_damaged_one_stops_no_node() {
         let (dir, wrappers) = (tempfile::tempdir().unwrap(), Wrappers::fresh());
-        let kept = Kept::default().merged(&directory(&wrappers, 1), &wrappers, 0);
+        let kept = CertificateCache::default().merged(&directory(&wrappers, 1), &wrappers, 0);
         kept.write(dir.path()).unwrap();
-        assert!(Kept::read(dir.path()).identities()["a.org"].covers("a.org"));
+        assert!(CertificateCache::read(dir.path()).identities()["a.org"].covers("a.org"));
         let path = dir.path().join(FILE);
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         fs::write(path, "{").unwrap();
-        assert!(Kept::read(dir.path()).0.is_empty());
+        assert!(CertificateCache::read(dir.path()).0.is_empty());
     }
 }

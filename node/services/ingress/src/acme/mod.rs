@@ -40,13 +40,13 @@ pub use self::report::{rows, troubles};
 #[derive(Clone, Default)]
 pub struct Acme {
     /// `None` until the first read.
-    known: watch::Sender<Option<Arc<Known>>>,
+    known: watch::Sender<Option<Arc<AcmeState>>>,
     /// The TXT records of its challenges, as name and text.
     texts: watch::Sender<Vec<(Domain, String)>>,
 }
 
 /// A snapshot of the ACME state in the directory.
-struct Known {
+struct AcmeState {
     orders: Orders,
     names: Arc<CertifiedNames>,
     /// `None` until the secret is sealed to this node.
@@ -54,7 +54,7 @@ struct Known {
 }
 
 impl Acme {
-    fn known(&self) -> Option<Arc<Known>> {
+    fn known(&self) -> Option<Arc<AcmeState>> {
         self.known.borrow().clone()
     }
 }

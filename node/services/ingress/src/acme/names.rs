@@ -61,7 +61,7 @@ pub async fn is_wanted(name: &Domain, config: &ClusterConfig, directory: &Direct
 
 /// Whether the name resolves to the service or a node. No other name is ordered, because refusals count against the CA's rate
 /// limits.
-pub(super) async fn leads_here(name: &Domain, config: &ClusterConfig) -> bool {
+pub(super) async fn resolves_to_cluster(name: &Domain, config: &ClusterConfig) -> bool {
     let its = addresses(name.as_str()).await;
     if its.is_empty() {
         return false;

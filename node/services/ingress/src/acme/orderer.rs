@@ -33,10 +33,10 @@ use super::limits::{
     CA_ANSWER_BYTES_MAX, CA_ANSWERS_WITHIN, ISSUED_WITHIN, NAMES_RESOLVED_EVERY, ORDER_ERROR_PAUSE, ORDER_ERRORS_MAX,
     ORDER_POLL_MAX, ORDER_POLL_MIN, ORDERS_EVERY,
 };
-use super::plan::{Next, Planner, Setback, renewal_ms, waits_for_nodes};
+use super::plan::{Next, OrderError, Planner, renewal_ms, waits_for_nodes};
 use super::renewal::{RenewalAdvice, identifier};
 use super::transport::Transport;
-use super::{Acme, Known, names};
+use super::{Acme, AcmeState, names};
 
 /// Orders and renews the cluster's certificates.
 pub struct Orderer {
@@ -49,17 +49,17 @@ pub struct Orderer {
 
 /// Cached state that only saves work. A new leader starts without it.
 #[derive(Default)]
-struct Memory {
+struct OrdererCache {
     /// Whether each optional name resolves to the cluster, and when that was resolved.
     leads: BTreeMap<Domain, bool>,
     resolved_at: Option<Instant>,
-    talk: Talk,
+    talk: CaSession,
     advice: RenewalAdvice,
 }
 
 /// This node's session with the CA for one step of an order.
 #[derive(Default)]
-struct Talk {
+struct CaSession {
     after: u64,
     transport: Option<Transport>,
     account: Option<Account>,
@@ -72,7 +72,7 @@ impl Worker for Orderer {
     const NAME: &'static str = "acme";
 
     async fn work(&self) {
-        let (mut news, mut memory) = (self.acme.known.subscribe(), Memory::default());
+        let (mut news, mut memory) = (self.acme.known.subscribe(), OrdererCache::default());
         loop {
             let known = news.borrow_and_update().clone();
             let known = known.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
@@ -93,13 +93,13 @@ struct Round<'a> {
     local: &'a NodeContext,
     directory: &'a Directory,
     config: &'a AcmeConfig,
-    known: &'a Known,
+    known: &'a AcmeState,
     wrappers: &'a Wrappers,
 }
 
 impl<'a> Round<'a> {
     /// `None` until the secret is sealed to this node.
-    fn new(orderer: &'a Orderer, known: &'a Known) -> Option<Self> {
+    fn new(orderer: &'a Orderer, known: &'a AcmeState) -> Option<Self> {
         Some(Self {
             local: &orderer.local,
             directory: &orderer.directory,
@@ -110,12 +110,12 @@ impl<'a> Round<'a> {
     }
 
     /// Returns how long to wait for updates before the next round.
-    async fn run(&self, memory: &mut Memory) -> anyhow::Result<Duration> {
+    async fn run(&self, memory: &mut OrdererCache) -> anyhow::Result<Duration> {
         let after = self.known.orders.steps;
         if memory.talk.after != after {
-            memory.talk = Talk {
+            memory.talk = CaSession {
                 after,
-                ..Talk::default()
+                ..CaSession::default()
             };
         }
         match &self.known.orders.order {
@@ -135,7 +135,7 @@ impl<'a> Round<'a> {
         }
     }
 
-    async fn begin(&self, memory: &mut Memory) -> anyhow::Result<Duration> {
+    async fn begin(&self, memory: &mut OrdererCache) -> anyhow::Result<Duration> {
         let bundles = names::bundles(&self.local.config, self.directory, Read::Local).await?;
         match self.planner(&memory.advice).next(&bundles, &memory.leads) {
             Next::Order(names) => {
@@ -145,7 +145,7 @@ impl<'a> Round<'a> {
             }
             Next::Forget(name) => self.take(OrderStep::Forget(name)).await?,
             Next::Resolve(name) => {
-                let leads = names::leads_here(&name, &self.local.config).await;
+                let leads = names::resolves_to_cluster(&name, &self.local.config).await;
                 memory.leads.insert(name, leads);
                 memory.resolved_at.get_or_insert_with(Instant::now);
                 return Ok(Duration::ZERO);
@@ -170,7 +170,11 @@ impl<'a> Round<'a> {
         advice.update(records, &self.config.directory, now_ms(), get).await;
     }
 
-    async fn go_on(&self, order: &Order, Memory { talk, advice, .. }: &mut Memory) -> anyhow::Result<Duration> {
+    async fn go_on(
+        &self,
+        order: &Order,
+        OrdererCache { talk, advice, .. }: &mut OrdererCache,
+    ) -> anyhow::Result<Duration> {
         if !self.wrappers.is_present(&order.key) || (order.url.is_some() && self.account().is_none()) {
             // A node was removed, or the cluster file names another CA. No name is to blame, so the next order follows at once.
             let dropped = OrderStep::Failed {
@@ -193,7 +197,7 @@ impl<'a> Round<'a> {
         }
         let mut setback = match self.ask_ca(order, talk, advice).await {
             Ok(Some(step)) => return self.record(order, step, advice).await,
-            Ok(None) if age >= ISSUED_WITHIN => Setback::ending("the CA does not finish the order"),
+            Ok(None) if age >= ISSUED_WITHIN => OrderError::ending("the CA does not finish the order"),
             Ok(None) => {
                 talk.errors = 0;
                 return Ok((age / 4).clamp(ORDER_POLL_MIN, ORDER_POLL_MAX));
@@ -224,9 +228,9 @@ impl<'a> Round<'a> {
     async fn ask_ca(
         &self,
         order: &Order,
-        talk: &mut Talk,
+        talk: &mut CaSession,
         advice: &RenewalAdvice,
-    ) -> Result<Option<OrderStep>, Setback> {
+    ) -> Result<Option<OrderStep>, OrderError> {
         match self.converse(order, talk, advice).await {
             Ok(outcome) => outcome,
             Err(error) => {
@@ -241,9 +245,9 @@ impl<'a> Round<'a> {
     async fn converse(
         &self,
         order: &Order,
-        talk: &mut Talk,
+        talk: &mut CaSession,
         advice: &RenewalAdvice,
-    ) -> anyhow::Result<Result<Option<OrderStep>, Setback>> {
+    ) -> anyhow::Result<Result<Option<OrderStep>, OrderError>> {
         let transport = match &talk.transport {
             Some(transport) => transport,
             None => {
@@ -265,14 +269,14 @@ impl<'a> Round<'a> {
             return Ok(Ok(Some(OrderStep::Placed { url, challenges })));
         };
         if !talk.is_invited {
-            ca::invite(account, url, &order.challenges).await?;
+            ca::set_challenges_ready(account, url, &order.challenges).await?;
             talk.is_invited = true;
         }
         let key = self
             .wrappers
             .open_key(&order.key)
             .context("the key of the order is damaged")?;
-        Ok(match ca::pursue(account, url, &order.names, &key).await? {
+        Ok(match ca::poll_order(account, url, &order.names, &key).await? {
             Progress::Pending => Ok(None),
             Progress::Issued(chain) => self.accept(order, chain, key).map(Some),
             Progress::Refused(setback) => Err(setback),
@@ -315,8 +319,8 @@ impl<'a> Round<'a> {
     }
 
     /// Validates the issued certificate before it replaces a working one.
-    fn accept(&self, order: &Order, chain: String, key: Vec<u8>) -> Result<OrderStep, Setback> {
-        let unusable = |what: String| Setback::ending(format!("the CA has sent a certificate that {what}"));
+    fn accept(&self, order: &Order, chain: String, key: Vec<u8>) -> Result<OrderStep, OrderError> {
+        let unusable = |what: String| OrderError::ending(format!("the CA has sent a certificate that {what}"));
         let identity = Identity::of_pem(&chain, key).map_err(|error| unusable(format!("is unusable: {error:#}")))?;
         if let Some(name) = order.names.iter().find(|name| !identity.covers(name.as_str())) {
             return Err(unusable(format!("does not cover {name}")));
@@ -338,13 +342,13 @@ impl<'a> Round<'a> {
     async fn record(&self, order: &Order, step: OrderStep, advice: &RenewalAdvice) -> anyhow::Result<Duration> {
         let step = match self.take(step.clone()).await {
             Err(ChangeError::Rejected(rejection)) if rejection != Rejection::OrderChanged => {
-                let setback = Setback::ending(format!("the directory refuses what the CA has sent: {rejection}"));
+                let setback = OrderError::ending(format!("the directory refuses what the CA has sent: {rejection}"));
                 let failed = self.planner(advice).failed(&order.names, &setback);
                 self.take(failed.clone()).await.map(|()| failed)
             }
             taken => taken.map(|()| step),
         };
-        self.tell(order, &step?);
+        self.record_event(order, &step?);
         Ok(ORDERS_EVERY)
     }
 
@@ -353,7 +357,7 @@ impl<'a> Round<'a> {
         self.directory.change(AdvanceOrder { after, step }).await.map(drop)
     }
 
-    fn tell(&self, order: &Order, step: &OrderStep) {
+    fn record_event(&self, order: &Order, step: &OrderStep) {
         let listed = |names: Vec<&Domain>| Vec::from_iter(names.into_iter().map(Domain::as_str)).join(", ");
         let (journal, subject) = (&self.local.journal, Subject::Group(GroupId::SYSTEM));
         match step {

@@ -42,7 +42,7 @@ pub(super) enum Next {
 
 /// Why an order failed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Setback {
+pub(super) struct OrderError {
     /// The error message.
     pub(super) reason: String,
     /// The names that the CA has refused, each with its reason.
@@ -57,7 +57,7 @@ pub(super) struct Setback {
     pub(super) is_outage: bool,
 }
 
-impl Setback {
+impl OrderError {
     pub(super) fn ending(reason: impl Into<String>) -> Self {
         Self {
             reason: reason.into(),
@@ -108,7 +108,7 @@ impl Planner<'_> {
     }
 
     /// The step that ends an order of these names.
-    pub(super) fn failed(&self, names: &[Domain], setback: &Setback) -> OrderStep {
+    pub(super) fn failed(&self, names: &[Domain], setback: &OrderError) -> OrderStep {
         let is_general = setback.refused.is_empty();
         let asked_for = setback.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
         let failure = |name: &Domain| {
@@ -241,10 +241,10 @@ mod tests {
         Next::Order(names(letters))
     }
 
-    fn refusing(letter: &str) -> Setback {
-        Setback {
+    fn refusing(letter: &str) -> OrderError {
+        OrderError {
             refused: [(domain(letter), "no".to_owned())].into(),
-            ..Setback::default()
+            ..OrderError::default()
         }
     }
 
@@ -295,7 +295,7 @@ mod tests {
                 .extend(names.iter().map(|name| (name.clone(), record.clone())));
         }
 
-        fn fail(&mut self, names: &[Domain], setback: &Setback) {
+        fn fail(&mut self, names: &[Domain], setback: &OrderError) {
             let OrderStep::Failed { failures, .. } = self.planner().failed(names, setback) else {
                 panic!("it has failed");
             };
@@ -306,7 +306,7 @@ mod tests {
         }
 
         /// Lets time pass with a CA that refuses every order with `b`. Returns the minutes of refusals and of certificates.
-        fn run(&mut self, minutes: u64, setback: &Setback) -> (Vec<u64>, Vec<u64>) {
+        fn run(&mut self, minutes: u64, setback: &OrderError) -> (Vec<u64>, Vec<u64>) {
             let (mut refusals, mut certificates) = (Vec::new(), Vec::new());
             for minute in 0..minutes {
                 self.now_ms = minute * MINUTE_MS;
@@ -361,7 +361,7 @@ mod tests {
             site.now_ms = due_day * DAY_MS;
             assert_eq!(site.next(), order("abc"));
         }
-        site.fail(&names("abc"), &Setback::ending("no"));
+        site.fail(&names("abc"), &OrderError::ending("no"));
         assert!(site.planner().replaced(&names("abc")).is_none());
     }
 
@@ -369,13 +369,13 @@ mod tests {
     fn a_ca_that_is_down_is_tried_more_often_as_the_certificate_runs_out() {
         let mut site = Site::new();
         site.issue(&names("abc"));
-        let outage = Setback {
+        let outage = OrderError {
             is_outage: true,
-            ..Setback::default()
+            ..OrderError::default()
         };
         site.now_ms = 60 * DAY_MS;
         (0..9).for_each(|_| site.fail(&names("abc"), &outage));
-        let mut wait_minutes = |minutes_left: u64, setback: &Setback| {
+        let mut wait_minutes = |minutes_left: u64, setback: &OrderError| {
             site.now_ms = 90 * DAY_MS - minutes_left * MINUTE_MS;
             site.fail(&names("abc"), setback);
             (site.planner().failure(&domain("a")).unwrap().retry_ms - site.now_ms) / MINUTE_MS
@@ -384,7 +384,7 @@ mod tests {
             [40_000, 480, 5, 0].map(|left| wait_minutes(left, &outage)),
             [1_440, 48, 1, 1]
         );
-        assert_eq!(wait_minutes(480, &Setback::ending("no")), 1_440);
+        assert_eq!(wait_minutes(480, &OrderError::ending("no")), 1_440);
     }
 
     #[test]
@@ -398,16 +398,16 @@ mod tests {
     #[test]
     fn a_name_that_spoils_orders_without_being_named_is_found_out() {
         let mut site = Site::new();
-        let (_, certificates) = site.run(3 * 1_440, &Setback::ending("no"));
+        let (_, certificates) = site.run(3 * 1_440, &OrderError::ending("no"));
         assert_eq!((certificates, site.certified()), (vec![21, 21], names("ac")));
     }
 
     #[test]
     fn a_name_waits_as_long_as_the_ca_asks_unless_an_administrator_asks() {
         let mut site = Site::new();
-        let limited = Setback {
+        let limited = OrderError {
             retry_after: Some(Duration::MAX),
-            ..Setback::ending("too\nmany \u{1b}é".repeat(100))
+            ..OrderError::ending("too\nmany \u{1b}é".repeat(100))
         };
         site.fail(&names("abc"), &limited);
         let reason = &site.records[&domain("a")].failure.as_ref().unwrap().reason;

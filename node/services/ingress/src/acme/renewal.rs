@@ -22,7 +22,7 @@ use x509_parser::extensions::ParsedExtension;
 use x509_parser::parse_x509_certificate;
 
 use super::limits::{RENEWAL_INFO_INTERVAL, RENEWAL_INFO_INTERVAL_MAX, RENEWAL_INFO_INTERVAL_MIN};
-use super::transport::wait_of;
+use super::transport::parse_retry_after;
 
 /// The CA's renewal information for each certificate.
 #[derive(Default)]
@@ -123,7 +123,10 @@ async fn ask<F: Future<Output = anyhow::Result<(HeaderMap, Bytes)>>>(
     let (start, end) = time("start").zip(time("end")).context("its answer has no window")?;
     ensure!(start < end, "its window is empty");
     let wait = headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok());
-    Ok((Some(start..end), wait.and_then(|wait| wait_of(wait, SystemTime::now()))))
+    Ok((
+        Some(start..end),
+        wait.and_then(|wait| parse_retry_after(wait, SystemTime::now())),
+    ))
 }
 
 /// The CA's identifier for the first certificate of a PEM chain (section 4.1).

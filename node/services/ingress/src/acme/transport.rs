@@ -42,7 +42,7 @@ impl Transport {
     async fn exchange(&self, request: Request<BodyWrapper<Bytes>>) -> anyhow::Result<Response<Full<Bytes>>> {
         let (head, body) = self.client.request(request).await?.into_parts();
         let asked = head.headers.get(RETRY_AFTER).filter(|_| !head.status.is_success());
-        let asked = asked.and_then(|value| wait_of(value.to_str().ok()?, SystemTime::now()));
+        let asked = asked.and_then(|value| parse_retry_after(value.to_str().ok()?, SystemTime::now()));
         *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner) = asked;
         let body = Limited::new(body, CA_ANSWER_BYTES_MAX).collect().await;
         let body = body.map_err(|error| anyhow!(error))?.to_bytes();
@@ -72,7 +72,7 @@ impl HttpClient for Transport {
 }
 
 /// Parses a `Retry-After` value: seconds or a date (RFC 9110 section 10.2.3).
-pub(super) fn wait_of(value: &str, now: SystemTime) -> Option<Duration> {
+pub(super) fn parse_retry_after(value: &str, now: SystemTime) -> Option<Duration> {
     if let Ok(seconds) = value.trim().parse() {
         return Some(Duration::from_secs(seconds));
     }
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn a_wait_is_read_as_seconds_or_as_a_date() {
-        let wait = |value| wait_of(value, UNIX_EPOCH + Duration::from_secs(60)).map(|wait| wait.as_secs());
+        let wait = |value| parse_retry_after(value, UNIX_EPOCH + Duration::from_secs(60)).map(|wait| wait.as_secs());
         assert_eq!(wait("120"), Some(120));
         assert_eq!(wait("Thu, 01 Jan 1970 01:00:00 GMT"), Some(3_540));
         assert_eq!(["Thu, 01 Jan 1970 00:00:00 GMT", "-1", "soon"].map(wait), [None; 3]);

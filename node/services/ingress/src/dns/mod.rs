@@ -30,9 +30,9 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 pub use self::public::{Publisher, public_nodes};
-use self::udp::Allowance;
 pub use self::udp::Datagrams;
-use self::zone::{Facts, Zone};
+use self::udp::ReplyRateLimit;
+use self::zone::{Zone, ZoneInputs};
 
 /// TXT records for the zone, as name and text. Each query sees the latest value. Names outside the zone are not served.
 pub type Texts = watch::Receiver<Vec<(Domain, String)>>;
@@ -44,7 +44,7 @@ pub struct NameServer {
     local: Arc<NodeContext>,
     directory: Directory,
     texts: Texts,
-    allowance: Allowance,
+    allowance: ReplyRateLimit,
     /// The zone and its expiry.
     zone: watch::Sender<Option<(Arc<Zone>, Instant)>>,
 }
@@ -57,7 +57,7 @@ impl NameServer {
             local: local.clone(),
             directory: directory.clone(),
             texts,
-            allowance: Allowance::default(),
+            allowance: ReplyRateLimit::default(),
             zone: watch::Sender::default(),
         })
     }
@@ -101,7 +101,7 @@ impl Worker for NameServer {
                 };
                 ((domains, dkim), read_at) = (read, Some(confirmed.token));
             }
-            let zone = Zone::of(&Facts {
+            let zone = Zone::of(&ZoneInputs {
                 origin: &self.origin,
                 service: &self.local.config.service,
                 nodes: &nodes,

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use cluster_config::dns::PublicNode;
-use cluster_config::sending::{Exits, Sender};
+use cluster_config::sending::{OutboundRoutes, Sender};
 use cluster_config::{ClusterConfig, Listener};
 use hickory_proto::op::{Edns, Message, MessageType, OpCode, Query, ResponseCode};
 use hickory_proto::rr::RecordType::{self, A, AAAA, ANY, AXFR, MX, NS, SOA, SRV, TXT};
@@ -15,8 +15,8 @@ use proptest::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 
 use super::limits::{DNS_BYTES_PER_SECOND, DNS_CONNECTION_WITHIN};
-use super::udp::Allowance;
-use super::zone::{Facts, Zone};
+use super::udp::ReplyRateLimit;
+use super::zone::{Zone, ZoneInputs};
 use super::{answer, public, tcp};
 
 const ZONE: &str = "mail.example.org";
@@ -38,7 +38,7 @@ struct Site {
     domains: Vec<Domain>,
     texts: Vec<(Domain, String)>,
     dkim: Vec<(String, String)>,
-    exits: Exits,
+    exits: OutboundRoutes,
     has_contact: bool,
 }
 
@@ -69,7 +69,7 @@ impl Site {
             domains: Vec::new(),
             texts: Vec::new(),
             dkim: Vec::new(),
-            exits: Exits::default(),
+            exits: OutboundRoutes::default(),
             has_contact: true,
         }
     }
@@ -77,7 +77,7 @@ impl Site {
     fn reply(&self, bytes: &[u8]) -> Option<(Message, usize)> {
         let service = &self.config.service;
         let origin = service.zone.as_ref().unwrap();
-        let zone = Zone::of(&Facts {
+        let zone = Zone::of(&ZoneInputs {
             origin,
             service,
             nodes: &self.nodes,
@@ -323,7 +323,7 @@ fn a_reply_that_is_too_large_for_its_sender_says_use_tcp() {
 
 #[tokio::test(start_paused = true)]
 async fn a_flood_gets_no_more_bytes_than_it_sends_and_takes_nothing_from_other_networks() {
-    let (allowance, query) = (Allowance::default(), query(ZONE, NS).to_vec().unwrap());
+    let (allowance, query) = (ReplyRateLimit::default(), query(ZONE, NS).to_vec().unwrap());
     let (reply, bytes_max) = Site::new().reply(&query).unwrap();
     let sent = |to: [u8; 4]| allowance.datagram(to.into(), query.len(), &reply, bytes_max).unwrap();
     let whole = reply.to_vec().unwrap().len();

@@ -114,9 +114,9 @@ impl Received {
 
 /// The per-network rate limit for reply bytes. Clones share it.
 #[derive(Clone)]
-pub(super) struct Allowance(Arc<Mutex<Rate>>);
+pub(super) struct ReplyRateLimit(Arc<Mutex<Rate>>);
 
-impl Default for Allowance {
+impl Default for ReplyRateLimit {
     fn default() -> Self {
         Self(Arc::new(Mutex::new(Rate::new(
             DNS_BYTES_PER_SECOND,
@@ -125,7 +125,7 @@ impl Default for Allowance {
     }
 }
 
-impl Allowance {
+impl ReplyRateLimit {
     /// Encodes a reply, truncated if the client is over its rate limit. A real resolver then retries over TCP.
     pub(super) fn datagram(
         &self,

@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
 use cluster_config::limits::ZONE_TTL_S;
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
-use cluster_config::sending::{Exits, dkim_name};
+use cluster_config::sending::{OutboundRoutes, dkim_name};
 use cluster_config::{Listener, ServiceConfig};
 use hickory_proto::rr::rdata::{MX, NS, SOA, SRV, TXT};
 use hickory_proto::rr::{Name, RData};
@@ -19,7 +19,7 @@ use mail_model::Domain;
 const SOA_TIMERS: (i32, i32, i32) = (7_200, 1_800, 1_209_600);
 
 /// The inputs for building a zone.
-pub(super) struct Facts<'a> {
+pub(super) struct ZoneInputs<'a> {
     pub(super) origin: &'a Domain,
     pub(super) service: &'a ServiceConfig,
     pub(super) nodes: &'a [PublicNode],
@@ -27,7 +27,7 @@ pub(super) struct Facts<'a> {
     pub(super) domains: &'a [Domain],
     /// Each DKIM selector with its record.
     pub(super) dkim: &'a [(String, String)],
-    pub(super) exits: &'a Exits,
+    pub(super) exits: &'a OutboundRoutes,
     /// Grows with each change of the directory.
     pub(super) serial: u64,
     /// Days since 1970, in UTC.
@@ -55,8 +55,8 @@ pub(super) fn text(text: &str) -> Option<RData> {
 
 impl Zone {
     /// Returns `None` until a node has published an address for mail clients and one for DNS.
-    pub(super) fn of(facts: &Facts<'_>) -> Option<Self> {
-        let Facts {
+    pub(super) fn of(facts: &ZoneInputs<'_>) -> Option<Self> {
+        let ZoneInputs {
             origin, service, nodes, ..
         } = *facts;
         let mut zone = Self {
@@ -90,7 +90,7 @@ impl Zone {
     }
 
     /// Adds SOA and NS.
-    fn add_authority(&mut self, facts: &Facts<'_>) -> Option<()> {
+    fn add_authority(&mut self, facts: &ZoneInputs<'_>) -> Option<()> {
         let origin = facts.origin;
         let servers = dns::offering(facts.nodes, &[Listener::Dns]);
         let primary = name(&dns::ns_name(servers.first()?, origin))?;
@@ -109,7 +109,7 @@ impl Zone {
     }
 
     /// Adds the records of a mail domain. The site's own domains point at those of the origin.
-    fn add_domain(&mut self, facts: &Facts<'_>, domain: &Domain) -> Option<()> {
+    fn add_domain(&mut self, facts: &ZoneInputs<'_>, domain: &Domain) -> Option<()> {
         let exchanger = name(&dns::mx_name(facts.origin))?;
         if self.records(&exchanger).is_some() {
             self.add(domain.as_str(), RData::MX(MX::new(MX_PREFERENCE, exchanger)));
@@ -143,7 +143,7 @@ impl Zone {
 
     /// Adds the addresses of HELO names, and SPF. A mail domain gets none if mail may leave from the unknown addresses of a
     /// smarthost. DMARC comes from the zone above.
-    fn add_senders(&mut self, facts: &Facts<'_>) {
+    fn add_senders(&mut self, facts: &ZoneInputs<'_>) {
         let senders = &facts.exits.senders;
         let addresses = senders.iter().map(|sender| (&sender.helo, RData::from(sender.public)));
         let domains = facts.domains.iter().filter(|_| !facts.exits.has_smarthost);

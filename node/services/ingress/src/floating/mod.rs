@@ -34,7 +34,7 @@ pub use self::connections::connections;
 pub use self::kernel::Kernel;
 use self::kernel::Placed;
 use self::orphans::Orphans;
-use self::turns::{Fitness, Sight, Step, Turns};
+use self::turns::{Fitness, Observation, Step, Turns};
 use crate::dns::limits::{FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, TURN_END_WITHIN, UNFIT_FOR};
 use crate::dns::public_nodes;
 
@@ -130,17 +130,17 @@ impl Floating {
         let places = Kernel::places(self.addresses());
         match &places {
             Ok(_) => state.trouble = None,
-            Err(error) => self.complain(state, error),
+            Err(error) => self.report_error(state, error),
         }
         places.ok()
     }
 
-    fn sight(&self, Confirmed { topology, .. }: &Confirmed, can_hold: bool) -> Sight {
+    fn sight(&self, Confirmed { topology, .. }: &Confirmed, can_hold: bool) -> Observation {
         let (health, turn) = (self.local.replicator.health(), topology.turn.unwrap_or_default());
         let mut nodes = public_nodes(topology, &health).into_iter();
         let is_well = nodes.any(|node| node.name == self.local.name && node.is_healthy && !node.is_drained);
         let is_gone = |holder| health.dead.contains(&holder) || topology.nodes.iter().all(|node| node.id != holder);
-        Sight {
+        Observation {
             turn,
             fitness: match (can_hold, is_well) {
                 (false, _) => Fitness::Unable,
@@ -165,7 +165,7 @@ impl Floating {
             let added = self.kernel.add(place, until).await;
             if let Err(error) = added.and_then(|()| if is_news { self.kernel.announce(place) } else { Ok(()) }) {
                 state.refused_at = Some(Instant::now());
-                return self.complain(state, &error);
+                return self.report_error(state, &error);
             }
         }
         state.lease = Some((until, renewals));
@@ -184,7 +184,7 @@ impl Floating {
         state.lease = None;
         while let Some(place) = state.placed.last() {
             if let Err(error) = self.kernel.remove(place).await {
-                self.complain(state, &error);
+                self.report_error(state, &error);
                 return false;
             }
             state.placed.pop();
@@ -200,7 +200,7 @@ impl Floating {
     }
 
     /// Emits one event for each new error.
-    fn complain(&self, state: &mut State, error: &anyhow::Error) {
+    fn report_error(&self, state: &mut State, error: &anyhow::Error) {
         let text = format!("node {} cannot hold the floating addresses: {error:#}", self.local.name);
         if state.trouble.replace(text.clone()).as_ref() != Some(&text) {
             self.note(EventKind::AddressFailed, text);

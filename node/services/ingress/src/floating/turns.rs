@@ -20,7 +20,7 @@ pub(super) enum Fitness {
 
 /// What a node observes right after a quorum has answered.
 #[derive(Clone, Copy)]
-pub(super) struct Sight {
+pub(super) struct Observation {
     pub(super) turn: Turn,
     pub(super) fitness: Fitness,
     pub(super) is_holder_silent: bool,
@@ -55,7 +55,7 @@ impl Turns {
         }
     }
 
-    pub(super) fn step(&mut self, sight: &Sight, now: Instant) -> Step {
+    pub(super) fn step(&mut self, sight: &Observation, now: Instant) -> Step {
         let (turn, since) = (sight.turn, self.see(sight.turn, now));
         self.silent_since = sight.is_holder_silent.then(|| self.silent_since.unwrap_or(now));
         let is_lost = self
@@ -152,7 +152,7 @@ mod tests {
         fn look(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) {
             let (turn, machine) = (self.turn, &mut self.machines[node]);
             let is_holder_silent = is_holder_silent && turn.holder.is_some_and(|holder| holder != id(node));
-            let sight = Sight {
+            let sight = Observation {
                 turn,
                 fitness,
                 is_holder_silent,

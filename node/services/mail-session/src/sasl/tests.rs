@@ -52,7 +52,7 @@ async fn rfc_7677_3_the_example_logs_in() {
         settings: shared.settings.clone(),
         stopping: shared.stopping.clone(),
     };
-    let applicant = Applicant {
+    let applicant = LoginClient {
         context: &context,
         protocol: "imap",
         connection: &connection,

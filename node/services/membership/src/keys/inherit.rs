@@ -1,7 +1,7 @@
 //! Hands the secret for certificates and DKIM from a former cluster to the one that is restored from its backup.
 
 use anyhow::Context;
-use cluster_config::restored::Heir;
+use cluster_config::restored::NewClusterKeys;
 use directory::{DirectoryCommand, SealedSecret, SecretName, SetNodeKey, SetSecret};
 use mail_model::ClusterId;
 use rustls::pki_types::pem::PemObject;
@@ -17,7 +17,7 @@ use super::seal::{Opener, Recipients, Seal};
 pub fn inherit(
     secret: &SealedSecret,
     (former, authority): (ClusterId, &[u8]),
-    heir: &Heir,
+    heir: &NewClusterKeys,
 ) -> anyhow::Result<Vec<DirectoryCommand>> {
     let name = SecretName::CertificateKeys;
     let content = Seal::new(former, name, Vec::new()).recover(secret, authority);

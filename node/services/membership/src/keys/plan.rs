@@ -83,7 +83,7 @@ pub(crate) fn sealer(secret: Option<&SealedSecret>, to: &Recipients, dead: &BTre
 
 /// The inputs to a node's decision about a secret.
 #[derive(Clone, Copy)]
-pub(crate) struct Outlook<'a> {
+pub(crate) struct SecretContext<'a> {
     pub(crate) own: NodeId,
     pub(crate) can_open: bool,
     /// Whether anything is lost when a node replaces the secret without having opened it.
@@ -109,8 +109,8 @@ pub(crate) enum SecretStep {
 }
 
 /// Decides the next step. A lasting secret is replaced only when no other node can open it, however long that node is away.
-pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, outlook: Outlook<'_>) -> SecretStep {
-    let Outlook { own, dead, waited, .. } = outlook;
+pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, outlook: SecretContext<'_>) -> SecretStep {
+    let SecretContext { own, dead, waited, .. } = outlook;
     let is_sealer = sealer(keyring.secret.as_ref(), to, dead) == Some(own);
     let lacking = keyring
         .secret

@@ -28,7 +28,7 @@ use tempfile::TempDir;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use super::own::Keys;
-use super::plan::{Fit, KeyStep, Outlook, SecretStep, fit, key_step, recipients, sealer, secret_step};
+use super::plan::{Fit, KeyStep, SecretContext, SecretStep, fit, key_step, recipients, sealer, secret_step};
 use super::seal::{Recipients, Seal};
 use super::tickets::next_secret;
 use super::{OwnKey, Tickets, Wrappers, file};
@@ -386,7 +386,7 @@ fn secret_steps(ca: &Ca, secret: &SealedSecret, members: &[&Member], dead: &[u8]
     ring.secret = Some(secret.clone());
     let running = members.iter().filter(|member| !dead.contains(&member.entry().node));
     let step = |member: &&Member| {
-        let outlook = Outlook {
+        let outlook = SecretContext {
             own: member.entry().node,
             can_open: member.open(&ca.seal(CLUSTER), secret).is_some(),
             is_lasting: true,
@@ -432,7 +432,7 @@ fn a_node_that_returns_or_renews_its_key_gets_the_whole_time_to_pass_the_secret_
         let (members, dead) = ([&restored, &holder], BTreeSet::from_iter(dead.iter().copied()));
         let (mut ring, waited) = (keyring(&members), SECRET_LOST_AFTER * periods);
         ring.secret = Some(secret.clone());
-        let outlook = Outlook {
+        let outlook = SecretContext {
             own: id(1),
             can_open: false,
             is_lasting: true,

@@ -55,7 +55,9 @@ impl PeerAddresses {
         for (host, port) in hosts {
             match lookup_host((host, port)).await {
                 Ok(addresses) => found.extend(addresses),
-                Err(error) => tracing::warn!(node = %node.name, host, %error, "failed to resolve the address of a node"),
+                Err(error) => {
+                    tracing::warn!(node = %node.name, host, %error, "failed to resolve the address of a node")
+                }
             }
         }
         if !found.is_empty() {

@@ -15,7 +15,7 @@ use tokio::time::timeout;
 
 use super::Machines;
 use crate::limits::INVENTORY_EVERY;
-use crate::shelves::{Shelves, ToKeep};
+use crate::shelves::{ShelfSpec, Shelves};
 
 /// The worker that applies inventory changes to this node.
 pub struct Follower {
@@ -56,9 +56,7 @@ impl Worker for Follower {
                 let trouble = self.trouble(&inventory, followed.as_ref().err());
                 let is_done = followed.is_ok() && trouble.is_none();
                 let warnings = followed.unwrap_or_else(|obstacle| {
-                    vec![format!(
-                        "this node failed to update its nodes and shelves: {obstacle}"
-                    )]
+                    vec![format!("this node failed to update its nodes and shelves: {obstacle}")]
                 });
                 self.machines.trouble.send_replace(trouble);
                 for line in warnings.iter().filter(|line| !warned.contains(*line)) {
@@ -91,7 +89,7 @@ impl Follower {
         {
             for dir in &node.shelves {
                 if let Some(shelf) = entry.shelf(dir.name.as_str()) {
-                    shelves.keep(ToKeep {
+                    shelves.keep(ShelfSpec {
                         id: shelf.id,
                         config: machines.shelf_config(node, dir),
                     });

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use anyhow::Context;
-use cluster_config::{NodeEntry, Reach, ShelfEntry};
+use cluster_config::{NodeEndpoint, NodeEntry, ShelfEntry};
 use directory::{AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, Topology};
 use mail_model::Level;
 use node_base::worker::Worker;
@@ -50,7 +50,7 @@ impl Introducer {
         let Self(machines, directory) = self;
         let (node, own, inventory) = (machines.id, &machines.own, machines.now());
         let topology = directory.topology(Read::Fresh).await?.context("it is not founded")?;
-        let address = address(Reach::of(own));
+        let address = address(NodeEndpoint::of(own));
         let shelves = unlisted_shelves(machines.own_entry(&inventory), &topology);
         let Some(info) = topology.nodes.iter().find(|info| info.id == node) else {
             // The directory refuses a node that it has removed.

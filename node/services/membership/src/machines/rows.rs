@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use cluster_config::keys::KeyEntry;
 use cluster_config::limits::SHELF_WEIGHT_DEFAULT;
-use cluster_config::{FormerNode, Inventory, NodeEntry, Reach, ShelfEntry};
+use cluster_config::{FormerNode, Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
 use directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
 use mail_model::NodeId;
 
@@ -63,7 +63,7 @@ fn node(info: &NodeInfo, shelves: &[&ShelfInfo], founded: &[ShelfEntry]) -> Node
     };
     let mut shelves: Vec<ShelfEntry> = shelves.iter().copied().map(entry).collect();
     shelves.sort_by_cached_key(|shelf| (place(shelf.id).unwrap_or(usize::MAX), shelf.name.clone()));
-    let reach = |at: NodeAddress| Reach {
+    let reach = |at: NodeAddress| NodeEndpoint {
         host: at.host,
         node_port: at.node_port,
         admin_port: at.admin_port,
@@ -85,7 +85,7 @@ pub fn key_entry(node: NodeId, key: &NodeKey) -> KeyEntry {
     }
 }
 
-pub fn address(at: Reach) -> NodeAddress {
+pub fn address(at: NodeEndpoint) -> NodeAddress {
     NodeAddress {
         host: at.host,
         node_port: at.node_port,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use node_base::replicator::NodeReplicator;
 use shelf::limits::GARBAGE_LOOK_EVERY;
-use shelf::{Collected, ErrorClass, Shelf, ShelfError};
+use shelf::{CollectStep, ErrorClass, Shelf, ShelfError};
 use tokio::time::sleep;
 
 use super::scrub::{Scrubs, mend, on_a_thread};
@@ -23,14 +23,14 @@ pub(super) async fn run(
         let collected;
         (collected, collector) = on_a_thread(&shelf, move || Ok((collector.step(), collector))).await?;
         match collected {
-            Ok(Collected::More) => {}
-            Ok(Collected::Damaged(piece)) => {
+            Ok(CollectStep::More) => {}
+            Ok(CollectStep::Damaged(piece)) => {
                 if !mend(&shelf, &replicator, piece).await {
                     // A scrub retries the repair, and reports pieces that have no good copy.
                     scrubs.ask(&shelf).await?;
                 }
             }
-            Ok(Collected::Idle) => sleep(GARBAGE_LOOK_EVERY).await,
+            Ok(CollectStep::Idle) => sleep(GARBAGE_LOOK_EVERY).await,
             Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),
             Err(error) => {
                 tracing::warn!(%error, "garbage collection failed, will retry");

@@ -111,7 +111,7 @@ pub(super) enum Event {
 pub(super) enum Action {
     /// Close the failed shelf and wait until all handles are released. Ends with [`Event::Released`].
     Release,
-    /// Examine the shelf, and open it if it is sound or if [`Health::may_begin_anew`]. Ends with [`Event::Opened`] or
+    /// Examine the shelf, and open it if it is sound or if [`Health::may_reinitialize`]. Ends with [`Event::Opened`] or
     /// [`Event::NotOpened`].
     Look,
     /// Ask the directory to retire its replicas. Ends with [`Event::GivenUp`] or [`Event::Kept`].
@@ -162,7 +162,7 @@ impl Health {
     }
 
     /// Whether the shelf may be reinitialized if it is damaged, because none of its data is needed any more.
-    pub(crate) fn may_begin_anew(&self) -> bool {
+    pub(crate) fn may_reinitialize(&self) -> bool {
         self.is_given_up
     }
 
@@ -448,13 +448,13 @@ mod tests {
         };
         assert_eq!(is_damaged(&mut health, start), Some(Action::GiveUp));
         assert_eq!(health.step(Event::Kept, start), None);
-        assert_eq!((health.state(), health.may_begin_anew()), (State::Damaged, false));
+        assert_eq!((health.state(), health.may_reinitialize()), (State::Damaged, false));
         let later = start + MINUTE;
         assert_eq!(health.step(Event::Tick, later), Some(Action::GiveUp));
         assert_eq!(health.step(Event::GivenUp, later), Some(Action::Look));
-        assert!(health.may_begin_anew());
+        assert!(health.may_reinitialize());
         health.step(Event::Opened, later);
-        assert_eq!((health.state(), health.may_begin_anew()), (State::Suspect, false));
+        assert_eq!((health.state(), health.may_reinitialize()), (State::Suspect, false));
         assert_eq!(is_damaged(&mut health, later), None, "somebody has to look");
         assert_eq!(health.step(Event::Tick, later + 60 * MINUTE), None);
         assert_eq!(health.step(Event::Asked, later), Some(Action::Look));

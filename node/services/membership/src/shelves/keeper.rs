@@ -23,7 +23,7 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 use super::calls::{Calls, Pace};
 use super::case::Case;
 use super::health::{Action, Event, Health, State};
-use super::look::{InUse, Looker, Trouble, no_room};
+use super::look::{InUse, OpenFailure, ShelfOpener, no_room};
 use super::scrub::{self, Scrubs};
 use super::space::Space;
 use super::standing::Standing;
@@ -38,7 +38,7 @@ const KEPT: &str = "; it does not begin anew yet: ";
 
 /// The published status of a shelf.
 #[derive(Clone)]
-pub struct Picture {
+pub struct ShelfSnapshot {
     pub state: State,
     /// When it entered this state, in milliseconds since 1970.
     pub since_ms: u64,
@@ -71,12 +71,12 @@ pub(super) enum Order {
 /// The result of a completed action.
 enum Done {
     Released,
-    Looked(Result<InUse, Trouble>),
+    Looked(Result<InUse, OpenFailure>),
     GivenUp(Result<(), String>),
 }
 
 /// An input that wakes the keeper.
-enum News {
+enum KeeperInput {
     Done(Done),
     Space(Option<Space>),
     Misread(Vec<Incident>),
@@ -92,18 +92,18 @@ pub(super) struct Keeper {
     /// As `node/shelf`.
     pub(super) name: String,
     pub(super) config: ShelfConfig,
-    pub(super) looker: Looker,
+    pub(super) looker: ShelfOpener,
     pub(super) standing: Arc<Standing>,
     pub(super) journal: Journal,
     pub(super) retire: Retire,
     pub(super) health: Health,
     pub(super) case: Arc<Mutex<Case>>,
-    pub(super) picture: watch::Sender<Picture>,
+    pub(super) picture: watch::Sender<ShelfSnapshot>,
     pub(super) orders: mpsc::Receiver<Order>,
     pub(super) scrubs: Arc<Scrubs>,
 }
 
-impl Picture {
+impl ShelfSnapshot {
     pub(super) fn starting() -> Self {
         Self {
             state: State::Starting,
@@ -121,7 +121,7 @@ impl Picture {
 }
 
 /// The state of the keeper's loop.
-struct Watching {
+struct KeeperState {
     doing: Option<JoinHandle<Done>>,
     /// When the current action began.
     began: Instant,
@@ -136,7 +136,7 @@ struct Watching {
 impl Keeper {
     /// Manages the shelf until it receives the command to exit. `first` is the initial action.
     pub(super) async fn run(mut self, first: Action) {
-        let mut watching = Watching {
+        let mut watching = KeeperState {
             doing: Some(self.begin(first)),
             began: Instant::now(),
             calls: Calls::new(Instant::now()),
@@ -149,18 +149,18 @@ impl Keeper {
         loop {
             let in_use = self.in_use();
             let news = tokio::select! {
-                done = end_of(&mut watching.doing) => News::Done(done),
-                order = self.orders.recv() => order.map_or(News::Abandoned, News::Order),
-                Some(space) = watching.space.recv() => News::Space(space),
-                incidents = misreads(in_use, watching.misread) => News::Misread(incidents),
-                _ = turns.tick() => News::Turn,
+                done = end_of(&mut watching.doing) => KeeperInput::Done(done),
+                order = self.orders.recv() => order.map_or(KeeperInput::Abandoned, KeeperInput::Order),
+                Some(space) = watching.space.recv() => KeeperInput::Space(space),
+                incidents = misreads(in_use, watching.misread) => KeeperInput::Misread(incidents),
+                _ = turns.tick() => KeeperInput::Turn,
             };
             let (event, reason) = match news {
-                News::Done(done) => {
+                KeeperInput::Done(done) => {
                     watching.misread = 0;
                     self.take(done)
                 }
-                News::Space(space) => {
+                KeeperInput::Space(space) => {
                     watching.unanswered = space.map_or(watching.unanswered + 1, |_| 0);
                     if let Some(shelf) = self.in_use().filter(|_| watching.unanswered >= SPACE_UNANSWERED_MAX) {
                         // Fail the shelf, so that it gets no more requests.
@@ -169,7 +169,7 @@ impl Keeper {
                     self.look_at_space(space);
                     continue;
                 }
-                News::Misread(incidents) => {
+                KeeperInput::Misread(incidents) => {
                     watching.misread = incidents.last().map_or(watching.misread, |last| last.number);
                     let reason = incidents.last().map(|last| format!("it misreads: {}", last.error));
                     let reason = reason.unwrap_or_default();
@@ -181,29 +181,29 @@ impl Keeper {
                     }
                     (Event::Misread, reason)
                 }
-                News::Order(Order::End(done)) => {
+                KeeperInput::Order(Order::End(done)) => {
                     self.end(watching.doing).await;
                     // The caller may have stopped waiting.
                     let _ = done.send(());
                     return;
                 }
-                News::Order(Order::Look(begun)) => {
+                KeeperInput::Order(Order::Look(begun)) => {
                     let _ = begun.send(());
                     // An administrator has attended to the shelf. Old errors would keep it closed permanently if it may not be
                     // reinitialized.
-                    if self.in_use().is_none() && !self.health.may_begin_anew() {
+                    if self.in_use().is_none() && !self.health.may_reinitialize() {
                         *self.case() = Case::default();
                     }
                     (Event::Asked, String::new())
                 }
-                News::Order(Order::Trust(done)) => {
+                KeeperInput::Order(Order::Trust(done)) => {
                     self.trust();
                     let _ = done.send(());
                     continue;
                 }
-                News::Abandoned => return self.end(watching.doing).await,
-                News::Turn if self.is_overdue(watching.began) => self.time_out(),
-                News::Turn => self.look_around(&mut watching.calls),
+                KeeperInput::Abandoned => return self.end(watching.doing).await,
+                KeeperInput::Turn if self.is_overdue(watching.began) => self.time_out(),
+                KeeperInput::Turn => self.look_around(&mut watching.calls),
             };
             if let Some(action) = self.step(event, reason) {
                 (watching.doing, watching.began) = (Some(self.begin(action)), Instant::now());
@@ -221,7 +221,7 @@ impl Keeper {
         }
         if state != before.state {
             let verdict = self.case().verdict();
-            let now = Picture {
+            let now = ShelfSnapshot {
                 state,
                 since_ms: now_ms(),
                 reason,
@@ -260,7 +260,7 @@ impl Keeper {
     fn trust(&mut self) {
         if let Some(shelf) = self.in_use().filter(|_| self.health.state() == State::Suspect) {
             // Otherwise today's repaired pieces would start the next probation at once.
-            shelf.reset_mended();
+            shelf.reset_repaired();
             self.step(Event::Trusted, String::new());
         }
     }
@@ -289,7 +289,7 @@ impl Keeper {
             }
             Action::Look => {
                 self.config.epoch += 1;
-                let anew = self.health.may_begin_anew();
+                let anew = self.health.may_reinitialize();
                 let looking = tokio::spawn(self.looker.clone().look(self.config.clone(), self.case.clone(), anew));
                 tokio::spawn(async move { Done::Looked(looking.await.unwrap_or_else(|error| Err(error.into()))) })
             }
@@ -348,7 +348,7 @@ impl Keeper {
             self.looker.marks,
         ));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
-        tokio::spawn(mends::run(shelf.mended_in_use(), move |pieces| {
+        tokio::spawn(mends::run(shelf.repaired_in_use(), move |pieces| {
             let (kind, text) = story::of_mends(&name, pieces);
             journal.note(kind, Subject::Shelf(id), text);
         }));
@@ -408,7 +408,7 @@ impl Keeper {
             Pace::Recovered if shelf.failure().is_none() => self.looker.replicator.shelf_is_back(self.id),
             Pace::Recovered | Pace::Well => {}
         }
-        let mended = shelf.mended_lately();
+        let mended = shelf.repaired_recently();
         match shelf.failure() {
             Some(error) => {
                 let hangs = error.class() == ErrorClass::Stalled;
@@ -418,7 +418,8 @@ impl Keeper {
                 (Event::Ended { hangs }, judged.because)
             }
             None if mended > MENDED_PER_DAY_MAX => {
-                let reason = format!("its disk is degrading: {mended} pieces were replaced by good copies within a day");
+                let reason =
+                    format!("its disk is degrading: {mended} pieces were replaced by good copies within a day");
                 (Event::Unfit, reason)
             }
             None => (Event::Tick, String::new()),

@@ -30,33 +30,33 @@ const REPLACED: &str = "what was on it is lost, and a new disk takes its place, 
 
 /// Why an examined shelf is not in use.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Trouble {
+pub(super) struct OpenFailure {
     pub(super) finding: Finding,
     /// The human-readable reason.
     pub(super) reason: String,
 }
 
-impl Trouble {
+impl OpenFailure {
     fn new(finding: Finding, reason: impl ToString) -> Self {
         let reason = reason.to_string();
         Self { finding, reason }
     }
 }
 
-impl From<JoinError> for Trouble {
+impl From<JoinError> for OpenFailure {
     /// A panic is our own bug, and no reason to retire the replicas of a shelf.
     fn from(error: JoinError) -> Self {
         Self::new(Finding::Unreachable, error)
     }
 }
 
-impl From<ShelfError> for Trouble {
+impl From<ShelfError> for OpenFailure {
     fn from(error: ShelfError) -> Self {
         Self::new(Finding::Unreachable, error)
     }
 }
 
-impl From<Judgement> for Trouble {
+impl From<Judgement> for OpenFailure {
     fn from(judged: Judgement) -> Self {
         let finding = match (judged.next, judged.verdict) {
             (Next::GiveUp, _) => Finding::Damage,
@@ -76,7 +76,7 @@ pub(super) struct InUse {
 
 /// The dependencies needed to examine and open a shelf.
 #[derive(Clone)]
-pub(super) struct Looker {
+pub(super) struct ShelfOpener {
     pub(super) node: NodeId,
     pub(super) id: ShelfId,
     pub(super) marks: Marks,
@@ -85,10 +85,15 @@ pub(super) struct Looker {
     pub(super) copies: Copies,
 }
 
-impl Looker {
+impl ShelfOpener {
     /// Opens the shelf and starts its replicas. `anew` allows reinitializing a damaged shelf. Has no timeout. Adds the findings
     /// to `case`.
-    pub(super) async fn look(self, config: ShelfConfig, case: Arc<Mutex<Case>>, anew: bool) -> Result<InUse, Trouble> {
+    pub(super) async fn look(
+        self,
+        config: ShelfConfig,
+        case: Arc<Mutex<Case>>,
+        anew: bool,
+    ) -> Result<InUse, OpenFailure> {
         let looker = self.clone();
         let InUse { shelf, doubt } = spawn_blocking(move || looker.open(&config, &case, anew)).await??;
         let doubt = match self.start_replicas(&shelf).await {
@@ -103,7 +108,7 @@ impl Looker {
         Ok(InUse { shelf, doubt })
     }
 
-    fn open(&self, config: &ShelfConfig, case: &Mutex<Case>, anew: bool) -> Result<InUse, Trouble> {
+    fn open(&self, config: &ShelfConfig, case: &Mutex<Case>, anew: bool) -> Result<InUse, OpenFailure> {
         let known = || case.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(space) = Space::of(&config.dir)
             && self.marks.room(space, Room::Nothing) == Room::Nothing
@@ -111,11 +116,11 @@ impl Looker {
             let label = ShelfLabel::new(&config.name, config.epoch);
             let error = ShelfError::new(&label, ErrorClass::Full, "open shelf", no_room(space));
             known().note(Trial::NotOpened(error));
-            return Err(Trouble::new(Finding::NoRoom, no_room(space)));
+            return Err(OpenFailure::new(Finding::NoRoom, no_room(space)));
         }
         if is_reserved(&config.dir) {
             if !anew {
-                return Err(Trouble::new(Finding::Damage, REPLACED));
+                return Err(OpenFailure::new(Finding::Damage, REPLACED));
             }
             let identity = ShelfIdentity {
                 cluster: config.cluster,
@@ -126,7 +131,7 @@ impl Looker {
             *known() = Case::anew(None, REPLACED.to_owned());
         }
         if let Err(error) = ensure_no_other(config, self.id) {
-            let trouble = Trouble::new(Finding::Unreachable, &error);
+            let trouble = OpenFailure::new(Finding::Unreachable, &error);
             known().note(Trial::NotOpened(error));
             return Err(trouble);
         }
@@ -137,7 +142,7 @@ impl Looker {
                 shelf::renew(config, &self.pool)?;
                 // The old errors do not apply to the new database.
                 *known() = Case::anew(Some(judged.verdict), judged.because);
-                open_sound(config, &self.pool, case)?.map_err(Trouble::from)?
+                open_sound(config, &self.pool, case)?.map_err(OpenFailure::from)?
             }
             Err(judged) => return Err(judged.into()),
         };
@@ -154,7 +159,7 @@ impl Looker {
 
     /// Runs the replicas of a shelf. One that cannot run is reported and left out. Returns a description of the loss if other
     /// nodes have seen writes that the shelf lacks: its own marks may be a second behind.
-    async fn start_replicas(&self, shelf: &Shelf) -> Result<Option<String>, Trouble> {
+    async fn start_replicas(&self, shelf: &Shelf) -> Result<Option<String>, OpenFailure> {
         let place = ReplicaPlace {
             node: self.node,
             shelf: self.id,

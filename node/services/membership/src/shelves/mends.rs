@@ -7,7 +7,7 @@ use tokio::time::sleep;
 
 use crate::limits::MENDS_TOLD_EVERY;
 
-/// Watches [`shelf::Shelf::mended_in_use`] until the shelf is dropped, and reports the number of newly repaired pieces.
+/// Watches [`shelf::Shelf::repaired_in_use`] until the shelf is dropped, and reports the number of newly repaired pieces.
 pub(super) async fn run(mut mended: watch::Receiver<u64>, tell: impl Fn(u64) + Send) {
     let mut told = 0;
     while let Ok(all) = mended.wait_for(|all| *all > told).await.map(|all| *all) {

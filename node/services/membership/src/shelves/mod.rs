@@ -39,9 +39,9 @@ use tokio::time::timeout;
 
 use self::case::Case;
 use self::health::{Health, State};
-pub use self::keeper::Picture;
+pub use self::keeper::ShelfSnapshot;
 use self::keeper::{Keeper, Order};
-use self::look::Looker;
+use self::look::ShelfOpener;
 pub use self::look::machine_of;
 use self::scrub::Scrubs;
 pub use self::set::Shelves;
@@ -52,7 +52,7 @@ pub use self::story::explain;
 use crate::limits::PROBED_WITHIN;
 
 /// A shelf for this node to manage.
-pub struct ToKeep {
+pub struct ShelfSpec {
     pub id: ShelfId,
     /// The settings for opening it. The epoch is that of the previous open.
     pub config: ShelfConfig,
@@ -80,12 +80,12 @@ pub struct Common {
 }
 
 /// A handle to one shelf of this node.
-pub struct KeptShelf {
+pub struct ShelfHandle {
     pub name: String,
     pub id: ShelfId,
     /// The settings of the first open.
     config: ShelfConfig,
-    picture: watch::Receiver<Picture>,
+    picture: watch::Receiver<ShelfSnapshot>,
     orders: mpsc::Sender<Order>,
     scrubs: Arc<Scrubs>,
     standing: Arc<Standing>,
@@ -94,9 +94,9 @@ pub struct KeptShelf {
 }
 
 /// Spawns the keeper of a shelf.
-fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf {
-    let ToKeep { id, config } = to_keep;
-    let (picture, shown) = watch::channel(Picture::starting());
+fn keep(to_keep: ShelfSpec, common: &Common, standing: &Arc<Standing>) -> ShelfHandle {
+    let ShelfSpec { id, config } = to_keep;
+    let (picture, shown) = watch::channel(ShelfSnapshot::starting());
     let (sender, orders) = mpsc::channel(1);
     let (health, first) = Health::new(common.probation, Instant::now());
     let (name, scrubs) = (config.name.clone(), Arc::new(Scrubs::default()));
@@ -104,7 +104,7 @@ fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf
         id,
         name: format!("{}/{name}", common.node_name),
         config: config.clone(),
-        looker: Looker {
+        looker: ShelfOpener {
             node: common.node,
             id,
             marks: Marks::of(common.full_percent),
@@ -122,7 +122,7 @@ fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf
         scrubs: scrubs.clone(),
     };
     tokio::spawn(keeper.run(first));
-    KeptShelf {
+    ShelfHandle {
         name,
         id,
         config,
@@ -135,7 +135,7 @@ fn keep(to_keep: ToKeep, common: &Common, standing: &Arc<Standing>) -> KeptShelf
 }
 
 /// Waits until every shelf has left the starting state, for at most `within`.
-pub async fn looked_at(shelves: &Shelves, within: Duration) {
+pub async fn await_first_open(shelves: &Shelves, within: Duration) {
     let looks = shelves.iter().map(|shelf| async move {
         let mut picture = shelf.picture.clone();
         // A keeper ends with the process only.
@@ -163,13 +163,13 @@ pub async fn close(shelves: &Shelves) {
     join_all(shelves.iter().map(|shelf| async move { shelf.order(Order::End).await })).await;
 }
 
-impl KeptShelf {
+impl ShelfHandle {
     pub fn dir(&self) -> &std::path::Path {
         &self.config.dir
     }
 
     /// Returns the current status.
-    pub fn picture(&self) -> Picture {
+    pub fn picture(&self) -> ShelfSnapshot {
         self.picture.borrow().clone()
     }
 
@@ -204,13 +204,13 @@ impl KeptShelf {
         self.standing.set_drained(self.id, is_drained);
     }
 
-    /// See [`KeptShelf::set_drained`].
+    /// See [`ShelfHandle::set_drained`].
     pub fn is_drained(&self) -> bool {
         self.standing.is_drained(self.id)
     }
 
     /// Requests an immediate examination, if the shelf is not in use.
-    pub async fn look_now(&self) {
+    pub async fn examine_now(&self) {
         self.order(Order::Look).await;
     }
 

@@ -35,12 +35,12 @@ fn remembered(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
 /// Returns a reason if the disk of a shelf appears not to be mounted. `others` names shelves of this node. Blocks.
 pub(super) fn doubt(config: &ShelfConfig, others: &[String]) -> Option<String> {
     let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
-    Place::of(config, others, &fstab, &mounts)?.doubt()
+    ShelfLocation::of(config, others, &fstab, &mounts)?.doubt()
 }
 
 /// Where a new shelf would be.
 #[derive(Default)]
-struct Place {
+struct ShelfLocation {
     /// The mount point of the file system that would hold the shelf.
     now: PathBuf,
     /// The mount point of its old disk.
@@ -52,7 +52,7 @@ struct Place {
     neighbours: Vec<String>,
 }
 
-impl Place {
+impl ShelfLocation {
     fn of(config: &ShelfConfig, others: &[String], fstab: &[u8], mounts: &[u8]) -> Option<Self> {
         let (now, mounts) = (mount_point(&config.dir).ok()?, mount_table(mounts));
         let (fstab, real) = (mount_table(fstab), resolved(&config.dir));
@@ -169,11 +169,11 @@ mod tests {
             (None, "/var", &[state], Some("of /var, with the state directory")),
             (None, "/data", &[state, "shelf b"], None),
         ] {
-            let place = Place {
+            let place = ShelfLocation {
                 before: before.map(PathBuf::from),
                 now: now.into(),
                 neighbours: neighbours.iter().map(ToString::to_string).collect(),
-                ..Place::default()
+                ..ShelfLocation::default()
             };
             let doubt = place.doubt();
             assert_eq!(doubt.is_some(), said.is_some(), "{before:?}, {now}: {doubt:?}");
@@ -205,7 +205,8 @@ mod tests {
         std::os::unix::fs::symlink("disk 3", top.join("link")).unwrap();
         let line = |point: &str| format!("LABEL=a\t{}/{point}  ext4 nofail 0 2\r\n", top.display());
         let unmounted = |path: &str, fstab: &str, mounts: &str| {
-            let place = Place::of(&config(&top, &top.join(path)), &[], fstab.as_bytes(), mounts.as_bytes()).unwrap();
+            let place =
+                ShelfLocation::of(&config(&top, &top.join(path)), &[], fstab.as_bytes(), mounts.as_bytes()).unwrap();
             assert!(place.unmounted.is_none() || place.doubt().unwrap().starts_with("/etc/fstab has"));
             place.unmounted
         };
@@ -233,7 +234,7 @@ mod tests {
         for (shelf, point) in [("a", "/proc"), ("b", "/srv/b"), ("removed", "/proc")] {
             fs::write(note_of(&config, shelf), point).unwrap();
         }
-        let doubt = |others: &[String], mounts: &[u8]| Place::of(&config, others, b"", mounts).unwrap().doubt();
+        let doubt = |others: &[String], mounts: &[u8]| ShelfLocation::of(&config, others, b"", mounts).unwrap().doubt();
         let others = ["a", "b", "unopened"].map(str::to_owned);
         assert!(doubt(&others, b"").unwrap().ends_with("of /proc, with shelf a"));
         assert_eq!(doubt(&others[1..], b"proc /proc proc rw 0 0"), None);

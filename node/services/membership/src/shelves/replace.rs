@@ -6,15 +6,15 @@ use shelf::{ShelfConfig, ShelfLabel};
 use tokio::sync::SemaphorePermit;
 use tokio::task::spawn_blocking;
 
-use super::{KeptShelf, mount};
+use super::{ShelfHandle, mount};
 
 /// A directory that was found fit for a new shelf. Nothing is written yet.
 pub struct Replacement<'a> {
-    shelf: &'a KeptShelf,
+    shelf: &'a ShelfHandle,
     _turn: SemaphorePermit<'a>,
 }
 
-impl KeptShelf {
+impl ShelfHandle {
     /// Checks its directory, after any other replacement has ended. `None` if a new shelf is being made there already.
     ///
     /// # Errors

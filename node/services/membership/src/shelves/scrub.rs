@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::UNIX_EPOCH;
 
 use node_base::replicator::NodeReplicator;
-use shelf::{DamagedPiece, ErrorClass, ScrubReport, Scrubbed, Shelf, ShelfError};
+use shelf::{DamagedPiece, ErrorClass, ScrubReport, ScrubStep, Shelf, ShelfError};
 use tokio::sync::Notify;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
@@ -30,7 +30,7 @@ impl Scrubs {
     /// Starts a scrub, unless one is running.
     pub(super) async fn ask(&self, shelf: &Shelf) -> Result<(), ShelfError> {
         let of_call = shelf.clone();
-        shelf.run_io(move || of_call.ask_for_scrub()).await?;
+        shelf.run_io(move || of_call.request_scrub()).await?;
         self.asked.notify_one();
         Ok(())
     }
@@ -102,12 +102,12 @@ async fn scrub(shelf: &Shelf, replicator: &NodeReplicator) -> Result<ScrubReport
         let scrubbed;
         (scrub, scrubbed) = on_a_thread(shelf, step).await?;
         let found = match scrubbed {
-            Scrubbed::Page(found) => found,
-            Scrubbed::Whole(report) => return Ok(report),
+            ScrubStep::Page(found) => found,
+            ScrubStep::Whole(report) => return Ok(report),
         };
         for piece in found {
             if mend(shelf, replicator, piece).await {
-                scrub.note_mended();
+                scrub.note_repaired();
             }
         }
     }
@@ -125,7 +125,7 @@ pub(super) async fn on_a_thread<T: Send + 'static>(
 /// Replaces a damaged piece with a good copy. Returns whether that succeeded.
 pub(super) async fn mend(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
     let DamagedPiece { replica, index } = piece;
-    let mended = replicator.mend_piece(replica, index, MEND_WITHIN).await;
+    let mended = replicator.repair_piece(replica, index, MEND_WITHIN).await;
     if let Err(error) = &mended {
         let shelf = &shelf.label().name;
         tracing::error!(%shelf, %replica, %index, %error, "failed to repair a damaged piece of a body: no good copy is available");
@@ -186,7 +186,7 @@ mod tests {
             let shelf = open(&disk);
             let mut told = keep(&shelf, &scrubs);
             // No task runs in between, so the task of the failed shelf sees both wakeups.
-            shelf.ask_for_scrub().unwrap();
+            shelf.request_scrub().unwrap();
             scrubs.asked.notify_one();
             let report = timeout(SCRUB_RESUMED_AFTER / 2, told.recv()).await;
             assert!(report.expect("somebody does it").is_some());
@@ -198,8 +198,8 @@ mod tests {
         let disk = MemDisk::new("a");
         let before = open(&disk);
         let mut whole = before.scrub(u64::MAX).unwrap();
-        while let Scrubbed::Page(_) = whole.step().unwrap() {}
-        before.ask_for_scrub().unwrap();
+        while let ScrubStep::Page(_) = whole.step().unwrap() {}
+        before.request_scrub().unwrap();
         assert!(before.close(Duration::from_secs(60)));
         let began = Instant::now();
         let mut told = keep(&open(&disk), &Arc::default());

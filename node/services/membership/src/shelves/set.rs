@@ -10,13 +10,13 @@ use tokio::task::spawn_blocking;
 
 use super::keeper::Order;
 use super::standing::Standing;
-use super::{Common, KeptShelf, ToKeep, replace};
+use super::{Common, ShelfHandle, ShelfSpec, replace};
 
 /// The shelves of this node.
 pub struct Shelves {
     common: Common,
     standing: Arc<Standing>,
-    kept: watch::Sender<Vec<Arc<KeptShelf>>>,
+    kept: watch::Sender<Vec<Arc<ShelfHandle>>>,
     /// The shelves that the cluster expects here.
     wanted: Mutex<BTreeSet<ShelfId>>,
     /// Has one permit, for the shelf that is being made.
@@ -36,17 +36,17 @@ impl Shelves {
     }
 
     /// Returns the current shelves.
-    pub fn iter(&self) -> std::vec::IntoIter<Arc<KeptShelf>> {
+    pub fn iter(&self) -> std::vec::IntoIter<Arc<ShelfHandle>> {
         self.kept.borrow().clone().into_iter()
     }
 
     /// Subscribes to changes of the set.
-    pub fn subscribe(&self) -> watch::Receiver<Vec<Arc<KeptShelf>>> {
+    pub fn subscribe(&self) -> watch::Receiver<Vec<Arc<ShelfHandle>>> {
         self.kept.subscribe()
     }
 
     /// Starts managing a shelf, unless it is already in the set.
-    pub fn keep(&self, shelf: ToKeep) {
+    pub fn keep(&self, shelf: ShelfSpec) {
         self.kept.send_if_modified(|kept| {
             let is_new = kept.iter().all(|other| other.id != shelf.id);
             if is_new {

@@ -12,12 +12,12 @@ use super::health::State;
 /// The shelf states that the groups see. Shared by the keepers of all shelves.
 pub(super) struct Standing {
     replicator: NodeReplicator,
-    shelves: Mutex<BTreeMap<ShelfId, How>>,
+    shelves: Mutex<BTreeMap<ShelfId, ShelfCondition>>,
 }
 
 /// The part of a shelf's state that matters to groups.
 #[derive(Clone, Copy)]
-struct How {
+struct ShelfCondition {
     state: State,
     room: Room,
     /// An administrator wants it empty.
@@ -54,14 +54,14 @@ impl Standing {
         self.publish(&shelves);
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<ShelfId, How>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<ShelfId, ShelfCondition>> {
         self.shelves.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn change(&self, shelf: ShelfId, change: impl FnOnce(&mut How)) {
+    fn change(&self, shelf: ShelfId, change: impl FnOnce(&mut ShelfCondition)) {
         // Publish under the lock, so that an older state cannot overwrite a newer one.
         let mut shelves = self.lock();
-        change(shelves.entry(shelf).or_insert(How {
+        change(shelves.entry(shelf).or_insert(ShelfCondition {
             state: State::Starting,
             room: Room::Enough,
             is_drained: false,
@@ -69,7 +69,7 @@ impl Standing {
         self.publish(&shelves);
     }
 
-    fn publish(&self, shelves: &BTreeMap<ShelfId, How>) {
+    fn publish(&self, shelves: &BTreeMap<ShelfId, ShelfCondition>) {
         let short = shelves.iter().filter(|(_, how)| how.room > Room::Enough);
         self.replicator
             .set_short_of_room(short.map(|(shelf, how)| (*shelf, how.room)).collect());
@@ -79,7 +79,7 @@ impl Standing {
     }
 }
 
-impl How {
+impl ShelfCondition {
     fn had_better_not_lead(self) -> bool {
         self.state != State::Healthy || self.room >= Room::NoLeaders || self.is_drained
     }

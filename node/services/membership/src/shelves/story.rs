@@ -8,10 +8,10 @@ use shelf::{ScrubReport, Verdict};
 
 use super::case::Case;
 use super::health::State;
-use super::keeper::Picture;
+use super::keeper::ShelfSnapshot;
 
 /// Returns the event for a state change. A normal start and intermediate states have none.
-pub(super) fn of_change(name: &str, before: State, now: &Picture, at: Instant) -> Option<(EventKind, String)> {
+pub(super) fn of_change(name: &str, before: State, now: &ShelfSnapshot, at: Instant) -> Option<(EventKind, String)> {
     let reason = &now.reason;
     let told = match now.state {
         State::Starting => return None,
@@ -139,7 +139,7 @@ pub struct Explanation {
 }
 
 /// Returns the verdict on the most recent fault of a shelf that is in use.
-fn last_trouble(picture: &Picture) -> Option<Verdict> {
+fn last_trouble(picture: &ShelfSnapshot) -> Option<Verdict> {
     let Some(shelf) = &picture.opened else {
         return picture.verdict;
     };
@@ -148,7 +148,7 @@ fn last_trouble(picture: &Picture) -> Option<Verdict> {
         _ => picture.verdict,
     };
     // A piece may be damaged although the database read it without an error.
-    verdict.or((shelf.mended_lately() > 0).then_some(Verdict::MediaDamage))
+    verdict.or((shelf.repaired_recently() > 0).then_some(Verdict::MediaDamage))
 }
 
 /// Returns the advice for a shelf that is in use after this fault.
@@ -176,7 +176,7 @@ fn advice_after(trouble: Option<Verdict>) -> &'static str {
 }
 
 /// Explains the state of a shelf.
-pub fn explain(picture: &Picture, now: Instant) -> Explanation {
+pub fn explain(picture: &ShelfSnapshot, now: Instant) -> Explanation {
     let trouble = last_trouble(picture);
     let (means, next, advice) = match picture.state {
         State::Starting => (
@@ -270,21 +270,21 @@ pub fn explain(picture: &Picture, now: Instant) -> Explanation {
 mod tests {
     use super::*;
 
-    fn picture(state: State, reason: &str) -> Picture {
+    fn picture(state: State, reason: &str) -> ShelfSnapshot {
         let reason = reason.to_owned();
-        Picture {
+        ShelfSnapshot {
             state,
             reason,
-            ..Picture::starting()
+            ..ShelfSnapshot::starting()
         }
     }
 
     #[test]
     fn a_start_in_order_is_no_event_and_a_return_says_for_how_long_nothing_is_led() {
         let now = Instant::now();
-        let told = |before, picture: &Picture| of_change("n1/a", before, picture, now);
+        let told = |before, picture: &ShelfSnapshot| of_change("n1/a", before, picture, now);
         assert_eq!(told(State::Starting, &picture(State::Healthy, "")), None);
-        let back = Picture {
+        let back = ShelfSnapshot {
             trusted_at: Some(now + Duration::from_secs(240)),
             ..picture(State::Suspect, "")
         };
@@ -314,11 +314,11 @@ mod tests {
         for (verdict, word) in [
             (Some(Verdict::TransientLink), "cable"),
             (Some(Verdict::MediaDamage), "smartctl"),
-            (Some(Verdict::NoSpace), "room"),
+            (Some(Verdict::NoSpace), "space"),
             (Some(Verdict::NoPermission), "permissions"),
             (None, "slow"),
         ] {
-            let back = Picture {
+            let back = ShelfSnapshot {
                 verdict,
                 ..picture(State::Suspect, "")
             };

@@ -9,16 +9,16 @@ use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ShelfId};
 use node_base::events::EventKind;
 use placement::{Assignment, Members, SeatStep, Stage, wanted_members, wanted_votes};
-use replication::{Comparison, GroupClient, MendError, Mending};
+use replication::{Comparison, GroupClient, MemberChangeError, MemberProgress};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::sleep;
 
 use super::retire::retire;
-use super::{Known, Upkeep};
+use super::{DirectoryView, Upkeep};
 use crate::limits::{COMPARED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY, COMPARED_FIRST_AFTER, MENDED_AGAIN_AFTER};
 
 /// The result of one maintenance pass over a group.
-enum Found {
+enum PassOutcome {
     /// Its members are changing. The next step may be due soon.
     Changing,
     /// No comparison was due, or it is not finished.
@@ -31,7 +31,7 @@ enum Found {
 
 impl Upkeep {
     /// Runs maintenance passes for each group that this node leads. A long pass, such as a comparison, blocks no other group.
-    pub(super) async fn tend_groups(&self, mut known: watch::Receiver<Known>) {
+    pub(super) async fn tend_groups(&self, mut known: watch::Receiver<DirectoryView>) {
         // Back off after a mismatch: a comparison reads the whole group, and would find the same difference again.
         let mut differed: BTreeMap<GroupId, Instant> = BTreeMap::new();
         let mut compared_next: BTreeMap<GroupId, Instant> = BTreeMap::new();
@@ -41,14 +41,14 @@ impl Upkeep {
             tokio::select! {
                 Some((group, found)) = tended.next() => {
                     match found {
-                        Found::Changing => {
+                        PassOutcome::Changing => {
                             let now = known.borrow().clone();
                             tended.push(self.tend_group(now, group, None));
                             continue;
                         }
-                        Found::Alike => drop(compared_next.insert(group, Instant::now() + COMPARED_EVERY)),
-                        Found::Differ => drop(differed.insert(group, Instant::now())),
-                        Found::NotCompared => {}
+                        PassOutcome::Alike => drop(compared_next.insert(group, Instant::now() + COMPARED_EVERY)),
+                        PassOutcome::Differ => drop(differed.insert(group, Instant::now())),
+                        PassOutcome::NotCompared => {}
                     }
                     at_work.remove(&group);
                 }
@@ -77,9 +77,14 @@ impl Upkeep {
 
     /// Takes the next membership step for a group that this node leads. Compares its replicas if no step is due and `turn` holds
     /// a permit.
-    async fn tend_group(&self, known: Known, group: GroupId, turn: Option<OwnedSemaphorePermit>) -> (GroupId, Found) {
+    async fn tend_group(
+        &self,
+        known: DirectoryView,
+        group: GroupId,
+        turn: Option<OwnedSemaphorePermit>,
+    ) -> (GroupId, PassOutcome) {
         let Some(rows) = known.groups.get(&group) else {
-            return (group, Found::NotCompared);
+            return (group, PassOutcome::NotCompared);
         };
         self.take_up_level(group, &known.levels).await;
         let wanted = wanted_members(rows, group);
@@ -87,58 +92,60 @@ impl Upkeep {
         let (votes, is_current) = (wanted_votes(rows, group), self.are_current(rows, group));
         let mended = match &votes {
             Some(votes) => self.replicator.change_votes(group, votes, is_current).await,
-            None => self.replicator.mend_members(group, &wanted, is_current).await,
+            None => self.replicator.reconcile_members(group, &wanted, is_current).await,
         };
         let compared = match mended {
-            Ok(Mending::Voting(number, voters)) => {
+            Ok(MemberProgress::Voting(number, voters)) => {
                 self.take_seat_step(group, SeatStep::End(number, voters)).await;
                 Ok(None)
             }
-            Ok(Mending::Done) => {
+            Ok(MemberProgress::Done) => {
                 self.note_joined(rows, group, &wanted).await;
                 match turn.is_some() {
                     true => self.replicator.compare(group).await,
                     false => Ok(None),
                 }
             }
-            Ok(Mending::UnderWay) => {
+            Ok(MemberProgress::UnderWay) => {
                 sleep(MENDED_AGAIN_AFTER).await;
-                return (group, Found::Changing);
+                return (group, PassOutcome::Changing);
             }
-            Ok(Mending::Elsewhere) => Ok(None),
-            Err(MendError::Differ { comparison, .. }) => Ok(Some(comparison)),
-            Err(error @ MendError::NotTaken { .. }) => Err(error.to_string()),
+            Ok(MemberProgress::Elsewhere) => Ok(None),
+            Err(MemberChangeError::Differ { comparison, .. }) => Ok(Some(comparison)),
+            Err(error @ MemberChangeError::NotTaken { .. }) => Err(error.to_string()),
         };
         let found = match compared {
-            Ok(None) => Found::NotCompared,
+            Ok(None) => PassOutcome::NotCompared,
             // The comparison continues in the next pass.
-            Ok(Some(comparison)) if !comparison.is_finished() => Found::NotCompared,
-            Ok(Some(comparison)) if comparison.is_equal() => Found::Alike,
+            Ok(Some(comparison)) if !comparison.is_finished() => PassOutcome::NotCompared,
+            Ok(Some(comparison)) if comparison.is_equal() => PassOutcome::Alike,
             Ok(Some(comparison)) => self.settle(group, &comparison).await,
             Err(error) => {
                 tracing::warn!(%group, %error, "failed to change or compare the members of a group, will retry");
-                Found::NotCompared
+                PassOutcome::NotCompared
             }
         };
         (group, found)
     }
 
     /// Retires the replicas that differ from most of their group, so that they get successors.
-    async fn settle(&self, group: GroupId, comparison: &Comparison) -> Found {
+    async fn settle(&self, group: GroupId, comparison: &Comparison) -> PassOutcome {
         tracing::error!(%group, ?comparison, "replicas of a group differ");
         let subject = Subject::Group(group);
         let Some(odd_ones) = comparison.odd_ones() else {
-            let text = format!("the replicas of group {group} differ, and no majority agrees: an administrator must investigate");
+            let text = format!(
+                "the replicas of group {group} differ, and no majority agrees: an administrator must investigate"
+            );
             self.journal.note(EventKind::CopiesDiffer, subject, text);
-            return Found::Differ;
+            return PassOutcome::Differ;
         };
-        let mut found = Found::Alike;
+        let mut found = PassOutcome::Alike;
         for (odd, place) in odd_ones {
             let place = self.names.place(place.shelf);
             let given_up = match retire(&self.directory, odd).await {
                 Ok(()) => "it is given up".to_owned(),
                 Err(error) => {
-                    found = Found::Differ;
+                    found = PassOutcome::Differ;
                     format!("it stays for now: {error}")
                 }
             };
@@ -178,7 +185,9 @@ impl Upkeep {
                         self.note_emptied(before.place.shelf).await;
                     }
                 }
-                Err(error) => tracing::warn!(%group, %replica, %error, "failed to record a new member in the directory, will retry"),
+                Err(error) => {
+                    tracing::warn!(%group, %replica, %error, "failed to record a new member in the directory, will retry")
+                }
             }
         }
     }

@@ -35,7 +35,7 @@ impl Upkeep {
     pub(super) async fn announce(&self, topology: &Topology) {
         let cluster = topology.cluster.mark();
         // A node that does not support this level exits.
-        self.replicator.hear_of_level(&cluster);
+        self.replicator.record_level(&cluster);
         let shelves = self.shelves.iter().filter_map(|shelf| shelf.in_use());
         let seen = shelves.map(|shelf| shelf.level()).max().unwrap_or_default();
         let program = env!("CARGO_PKG_VERSION");
@@ -53,7 +53,7 @@ impl Upkeep {
             seen,
         };
         match self.directory.announce(command).await {
-            Ok(mark) => self.replicator.hear_of_level(&mark),
+            Ok(mark) => self.replicator.record_level(&mark),
             // The next pass retries.
             Err(error) => tracing::debug!(%error, "failed to announce this program to the directory, will retry"),
         }

@@ -46,7 +46,7 @@ pub struct Upkeep {
     pub shelves: Arc<Shelves>,
     pub journal: Journal,
     /// Publishes the state read from the directory.
-    pub known: watch::Sender<Known>,
+    pub known: watch::Sender<DirectoryView>,
     /// Publishes which shelves were recently nearly full.
     pub filled: watch::Sender<BTreeSet<ShelfId>>,
     /// Records the level that the cluster may use.
@@ -57,7 +57,7 @@ pub struct Upkeep {
 
 /// The placement state, as last read from the directory.
 #[derive(Clone, Default)]
-pub struct Known {
+pub struct DirectoryView {
     /// Every replica.
     rows: Arc<[Assignment]>,
     /// The same rows, indexed by group. There may be hundreds of groups, and each is checked every second.
@@ -69,7 +69,7 @@ pub struct Known {
     pub as_of: u64,
 }
 
-impl Known {
+impl DirectoryView {
     /// All groups but those that are still forming.
     pub fn open_groups(&self) -> impl Iterator<Item = GroupId> {
         self.groups
@@ -99,7 +99,7 @@ impl Worker for Upkeep {
 impl Upkeep {
     /// Reads the directory whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
     /// node leads the system group.
-    async fn look(&self, tell: watch::Sender<Known>) {
+    async fn look(&self, tell: watch::Sender<DirectoryView>) {
         let started = Instant::now();
         let mut planner = Planner::new(self.replace_after, started.elapsed());
         let mut seat_planner = SeatPlanner::default();
@@ -111,7 +111,7 @@ impl Upkeep {
             let changed = self.replicator.applied_beyond(GroupId::SYSTEM, read_at);
             let _ = timeout(PLACEMENT_EVERY, changed).await;
             // This includes replicas of the directory. Otherwise this node would act on a stale one.
-            self.replicator.end_given_up().await;
+            self.replicator.stop_retired().await;
             // The topology is large, so it is read only after a change.
             let applied = self.replicator.applied(GroupId::SYSTEM);
             let is_another = applied.is_none()
@@ -147,7 +147,7 @@ impl Upkeep {
     }
 
     /// Reads the topology from the directory, and publishes it within this node.
-    async fn read_directory(&self, tell: &watch::Sender<Known>) -> Option<Topology> {
+    async fn read_directory(&self, tell: &watch::Sender<DirectoryView>) -> Option<Topology> {
         let as_of = self.replicator.applied(GroupId::SYSTEM).map_or(0, |token| token.0);
         let topology = match self.directory.topology(Read::Local).await {
             Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
@@ -175,7 +175,7 @@ impl Upkeep {
         for shelf in self.shelves.iter() {
             shelf.set_drained(topology.is_drained(shelf.id));
         }
-        tell.send_replace(Known {
+        tell.send_replace(DirectoryView {
             rows: rows.into(),
             groups: groups.into(),
             levels: levels.into(),

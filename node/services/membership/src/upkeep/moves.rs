@@ -69,8 +69,7 @@ impl Upkeep {
             tracing::warn!(group = %row.group, place, "no shelf can take the place of a replica that is lost or drained");
         }
         if decisions.too_many_losses {
-            let text =
-                "many shelves were lost within ten minutes: no lost replica is replaced for now, an administrator must investigate";
+            let text = "many shelves were lost within ten minutes: no lost replica is replaced for now, an administrator must investigate";
             self.journal.note(EventKind::Losses, Subject::Node(self.node), text);
         }
         for found in decisions.moves {

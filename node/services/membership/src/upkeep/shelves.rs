@@ -11,13 +11,13 @@ use shelf::{ReplicaState, Shelf};
 use tokio::sync::watch;
 
 use super::retire::retire;
-use super::{Known, Upkeep};
+use super::{DirectoryView, Upkeep};
 use crate::limits::RESTARTED_EVERY;
-use crate::shelves::{KeptShelf, machine_of};
+use crate::shelves::{ShelfHandle, machine_of};
 
 impl Upkeep {
     /// Maintains each shelf for as long as this node manages it.
-    pub(super) async fn tend_shelves(&self, known: watch::Receiver<Known>) {
+    pub(super) async fn tend_shelves(&self, known: watch::Receiver<DirectoryView>) {
         let (mut news, mut at_work, mut tended) = (self.shelves.subscribe(), BTreeSet::new(), FuturesUnordered::new());
         loop {
             let shelves: Vec<_> = self.shelves.iter().collect();
@@ -39,7 +39,7 @@ impl Upkeep {
     }
 
     /// Reconciles the replicas on a shelf with the directory.
-    async fn tend_shelf(&self, kept: &KeptShelf, mut known: watch::Receiver<Known>) {
+    async fn tend_shelf(&self, kept: &ShelfHandle, mut known: watch::Receiver<DirectoryView>) {
         // Remove the data of a retired replica once after each start: its record stays, and does not say whether the data is
         // gone.
         let mut removed = BTreeSet::new();
@@ -49,7 +49,7 @@ impl Upkeep {
                 self.replicator.restart_stopped(kept.id).await;
                 restarted = Instant::now();
             }
-            let Known { rows, groups, gone, .. } = known.borrow_and_update().clone();
+            let DirectoryView { rows, groups, gone, .. } = known.borrow_and_update().clone();
             let Some(shelf) = kept.in_use() else { continue };
             let of_call = shelf.clone();
             let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {

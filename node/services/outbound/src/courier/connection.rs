@@ -1,7 +1,7 @@
 //! One connection to another site: moves bytes between its socket and the client of `smtp-wire`.
 //!
 //! Invariants
-//! - An open connection has met its [`Terms`]. Only [`Demand::Opportunistic`] falls back to clear text.
+//! - An open connection has met its [`ConnectionParams`]. Only [`TlsRequirement::Opportunistic`] falls back to clear text.
 //! - No part of a transaction is written after its claim has expired.
 
 use std::fmt::Display;
@@ -27,11 +27,11 @@ use tokio_rustls::client::TlsStream;
 use tokio_util::either::Either;
 
 use super::limits::{CONNECT_SLOW_AFTER, CONNECT_WITHIN, PIECE_WITHIN, READ_BYTES, REPLY_SLOW_AFTER, TRANSACTIONS_MAX};
-use super::scheduler::Turn;
-use super::tls::{Demand, Tls};
+use super::scheduler::WorkPermit;
+use super::tls::{Tls, TlsRequirement};
 use super::tokens::Tokens;
-use super::trouble::{Cause, Trouble};
-use crate::parcel::{Form, Parcel, Protection};
+use super::trouble::{Cause, ConnectionError};
+use crate::parcel::{ClaimedMessage, Form, Protection};
 
 const CLAIM_ENDED: &str = "the claim on the message has ended";
 
@@ -39,10 +39,10 @@ type Stream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
 
 /// The requirements of a message for its connection to an address.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Terms {
+pub(super) struct ConnectionParams {
     /// The name of the host.
     pub(super) name: String,
-    pub(super) demand: Demand,
+    pub(super) demand: TlsRequirement,
     pub(super) way: Way,
 }
 
@@ -57,7 +57,7 @@ pub(super) enum Way {
 /// How a connection is made.
 pub(super) struct Opening<'a> {
     pub(super) address: SocketAddr,
-    pub(super) terms: &'a Terms,
+    pub(super) terms: &'a ConnectionParams,
     pub(super) helo: &'a Domain,
     pub(super) smarthost: Option<&'a Smarthost>,
     pub(super) tls: &'a Tls,
@@ -69,20 +69,20 @@ pub(super) struct Opening<'a> {
 pub(super) struct Connection {
     stream: Stream,
     client: Client,
-    terms: Terms,
+    terms: ConnectionParams,
     transactions: u32,
 }
 
 /// Why a connection did not become ready.
-enum Unopened {
+enum OpenError {
     Handshake(String),
     /// The server has closed the connection instead of answering EHLO.
-    AtEhlo(Trouble),
-    Other(Trouble),
+    AtEhlo(ConnectionError),
+    Other(ConnectionError),
 }
 
 impl Opening<'_> {
-    pub(super) async fn open(&self, turn: &mut Turn<'_>) -> Result<Connection, Trouble> {
+    pub(super) async fn open(&self, turn: &mut WorkPermit<'_>) -> Result<Connection, ConnectionError> {
         let (Way::Smarthost(place), Some(smarthost)) = (self.terms.way, self.smarthost) else {
             return self.open_as(None, self.tls, turn).await;
         };
@@ -109,7 +109,7 @@ impl Opening<'_> {
         let (tokens, mut may_retry) = (&self.tokens[place], true);
         loop {
             let token = turn.wait(REPLY_SLOW_AFTER, tokens.get(oauth)).await;
-            let token = token.map_err(|error| Trouble::new(Cause::LogIn, format!("{error:#}")))?;
+            let token = token.map_err(|error| ConnectionError::new(Cause::LogIn, format!("{error:#}")))?;
             let login = Login::Token(login.user.clone(), token.secret.clone());
             let opened = self.open_as(Some(login), &tls, turn).await;
             let is_refused = opened.as_ref().is_err_and(|trouble| trouble.cause == Cause::LogIn);
@@ -123,13 +123,18 @@ impl Opening<'_> {
     }
 
     /// Where TLS is optional, it falls back to clear text and then to HELO, each on a new connection.
-    async fn open_as(&self, login: Option<Login>, tls: &Tls, turn: &mut Turn<'_>) -> Result<Connection, Trouble> {
+    async fn open_as(
+        &self,
+        login: Option<Login>,
+        tls: &Tls,
+        turn: &mut WorkPermit<'_>,
+    ) -> Result<Connection, ConnectionError> {
         let is_implicit = self
             .smarthost
             .is_some_and(|smarthost| smarthost.tls == SmarthostTls::Implicit);
         let mut way_in = match self.terms.demand {
             _ if is_implicit => client::Tls::Active,
-            Demand::Opportunistic => client::Tls::IfOffered,
+            TlsRequirement::Opportunistic => client::Tls::IfOffered,
             _ => client::Tls::Required,
         };
         let mut says_ehlo = true;
@@ -146,12 +151,12 @@ impl Opening<'_> {
             };
             match self.open_once(client, way_in, tls, turn).await {
                 Ok(connection) => return Ok(connection),
-                Err(Unopened::Handshake(_)) if way_in == client::Tls::IfOffered => way_in = client::Tls::Never,
-                Err(Unopened::AtEhlo(_)) if says_ehlo && self.terms.demand == Demand::Opportunistic => {
+                Err(OpenError::Handshake(_)) if way_in == client::Tls::IfOffered => way_in = client::Tls::Never,
+                Err(OpenError::AtEhlo(_)) if says_ehlo && self.terms.demand == TlsRequirement::Opportunistic => {
                     says_ehlo = false
                 }
-                Err(Unopened::Handshake(words)) => return Err(self.explained(Trouble::new(Cause::Tls, words))),
-                Err(Unopened::AtEhlo(trouble) | Unopened::Other(trouble)) => return Err(self.explained(trouble)),
+                Err(OpenError::Handshake(words)) => return Err(self.explained(ConnectionError::new(Cause::Tls, words))),
+                Err(OpenError::AtEhlo(trouble) | OpenError::Other(trouble)) => return Err(self.explained(trouble)),
             }
         }
     }
@@ -161,21 +166,22 @@ impl Opening<'_> {
         mut client: Client,
         way_in: client::Tls,
         tls: &Tls,
-        turn: &mut Turn<'_>,
-    ) -> Result<Connection, Unopened> {
-        let Terms { name, demand, way } = self.terms;
+        turn: &mut WorkPermit<'_>,
+    ) -> Result<Connection, OpenError> {
+        let ConnectionParams { name, demand, way } = self.terms;
         let source = match way {
             Way::From(source) => Some(*source),
             Way::Smarthost(_) => None,
         };
         let tcp = turn.wait(CONNECT_SLOW_AFTER, connect(self.address, source)).await;
-        let unreachable = |error| Trouble::new(Cause::Unreachable, format!("connect to {}: {error}", self.address));
-        let tcp = tcp.map_err(|error| Unopened::Other(unreachable(error)))?;
-        let secure = async |tcp, turn: &mut Turn<'_>| {
+        let unreachable =
+            |error| ConnectionError::new(Cause::Unreachable, format!("connect to {}: {error}", self.address));
+        let tcp = tcp.map_err(|error| OpenError::Other(unreachable(error)))?;
+        let secure = async |tcp, turn: &mut WorkPermit<'_>| {
             let secured = turn.wait(REPLY_SLOW_AFTER, tls.connect(tcp, name, demand)).await;
             secured
                 .map(|stream| Stream::Right(Box::new(stream)))
-                .map_err(Unopened::Handshake)
+                .map_err(OpenError::Handshake)
         };
         let mut stream = match way_in {
             client::Tls::Active => secure(tcp, turn).await?,
@@ -199,24 +205,26 @@ impl Opening<'_> {
                 (Step::Failed(failure), Stream::Right(_))
                     if client.is_lost_at_ehlo() && way_in == client::Tls::IfOffered =>
                 {
-                    return Err(Unopened::Handshake(failure.to_string()));
+                    return Err(OpenError::Handshake(failure.to_string()));
                 }
-                (Step::Failed(failure), _) if client.is_lost_at_ehlo() => return Err(Unopened::AtEhlo(failure.into())),
-                (Step::Failed(failure), _) => return Err(Unopened::Other(failure.into())),
+                (Step::Failed(failure), _) if client.is_lost_at_ehlo() => {
+                    return Err(OpenError::AtEhlo(failure.into()));
+                }
+                (Step::Failed(failure), _) => return Err(OpenError::Other(failure.into())),
                 (step, _) => unreachable!("{step:?} while a connection opens"),
             }
         }
     }
 
     /// Adds to a TLS failure which policy required TLS.
-    fn explained(&self, trouble: Trouble) -> Trouble {
+    fn explained(&self, trouble: ConnectionError) -> ConnectionError {
         let who = match (&self.terms.demand, self.terms.way) {
             _ if trouble.cause != Cause::Tls => return trouble,
             (_, Way::Smarthost(_)) => "the cluster file",
-            (Demand::Verified, _) => "MTA-STS",
+            (TlsRequirement::Verified, _) => "MTA-STS",
             _ => "DANE",
         };
-        Trouble::new(Cause::Tls, format!("{who} demands TLS, and {}", trouble.attempt.words))
+        ConnectionError::new(Cause::Tls, format!("{who} demands TLS, and {}", trouble.attempt.words))
     }
 }
 
@@ -224,9 +232,9 @@ impl Opening<'_> {
 async fn read<T: Send + 'static, E: Display>(
     cause: Cause,
     read: impl FnOnce() -> Result<T, E> + Send + 'static,
-) -> Result<T, Trouble> {
-    let read = tokio::task::spawn_blocking(move || read().map_err(|error| Trouble::new(cause, error)));
-    read.await.map_err(|error| Trouble::new(cause, error))?
+) -> Result<T, ConnectionError> {
+    let read = tokio::task::spawn_blocking(move || read().map_err(|error| ConnectionError::new(cause, error)));
+    read.await.map_err(|error| ConnectionError::new(cause, error))?
 }
 
 /// Makes a TCP connection within [`CONNECT_WITHIN`].
@@ -274,8 +282,8 @@ impl Connection {
 
     /// Whether it suits a message with these parameters. In clear text the host name does not matter, because the server never
     /// received it.
-    pub(super) fn meets(&self, terms: &Terms) -> bool {
-        let Terms { name, demand, way } = &self.terms;
+    pub(super) fn meets(&self, terms: &ConnectionParams) -> bool {
+        let ConnectionParams { name, demand, way } = &self.terms;
         (demand, way) == (&terms.demand, &terms.way) && (*name == terms.name || self.protection() == Protection::Clear)
     }
 
@@ -289,9 +297,9 @@ impl Connection {
     pub(super) async fn transact(
         &mut self,
         envelope: &Envelope<'_>,
-        parcel: &Parcel,
+        parcel: &ClaimedMessage,
         signatures: Signatures,
-        turn: &mut Turn<'_>,
+        turn: &mut WorkPermit<'_>,
     ) -> io::Result<Vec<Outcome>> {
         self.transactions += 1;
         self.client.begin(envelope);
@@ -342,7 +350,7 @@ impl Drop for Connection {
 async fn converse(
     stream: &mut Stream,
     client: &mut Client,
-    turn: &mut Turn<'_>,
+    turn: &mut WorkPermit<'_>,
     claim: Option<&watch::Receiver<Instant>>,
 ) -> Step {
     let lost = |error: io::Error| match error.kind() {

@@ -20,17 +20,17 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::Inner;
-use super::connection::{Connection, Opening, Terms, Way, has_ended};
+use super::connection::{Connection, ConnectionParams, Opening, Way, has_ended};
 use super::limits::{ADDRESSES_TRIED_MAX, PUT_OFF_MIN, SERVERS_TRIED_MAX};
 use super::routes::Exchanger;
 use super::scheduler::{Denied, Lease, Share};
-use super::tls::Demand;
-use super::trouble::{Trouble, lacking, ours, refused, theirs};
-use crate::parcel::{Attempt, NotTried, Parcel, Protection, Remote, Verdict};
+use super::tls::TlsRequirement;
+use super::trouble::{ConnectionError, lacking, ours, refused, theirs};
+use crate::parcel::{Attempt, ClaimedMessage, NotTried, Protection, Remote, Verdict};
 
-struct Journey<'a> {
+struct DeliveryAttempt<'a> {
     courier: &'a Inner,
-    parcel: &'a Parcel,
+    parcel: &'a ClaimedMessage,
     /// The most informative result so far, for each recipient.
     attempts: Vec<Option<Attempt>>,
     /// The recipients to offer to the next server.
@@ -46,15 +46,15 @@ struct Journey<'a> {
 }
 
 /// One address of one host.
-struct Stop<'a> {
+struct Endpoint<'a> {
     address: SocketAddr,
-    terms: Terms,
+    terms: ConnectionParams,
     helo: &'a Domain,
     smarthost: Option<&'a Smarthost>,
 }
 
 /// The result of using one connection.
-enum Talk {
+enum SessionResult {
     /// The server has answered for some recipient, or may have the message.
     Answered,
     /// It ended before that.
@@ -62,9 +62,9 @@ enum Talk {
 }
 
 /// Returns one attempt for each recipient.
-pub(super) async fn travel(courier: &Inner, parcel: &Parcel) -> Result<Vec<Attempt>, NotTried> {
+pub(super) async fn attempt_delivery(courier: &Inner, parcel: &ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
     let is_talking = AtomicBool::new(false);
-    let mut journey = Journey {
+    let mut journey = DeliveryAttempt {
         courier,
         parcel,
         attempts: vec![None; parcel.recipients.len()],
@@ -98,7 +98,7 @@ async fn end_of(mut claim: watch::Receiver<Instant>) {
     }
 }
 
-impl<'a> Journey<'a> {
+impl<'a> DeliveryAttempt<'a> {
     async fn run(&mut self) -> ControlFlow<()> {
         let smarthosts = Vec::from_iter(self.courier.config.smarthosts_for(&self.parcel.host));
         match smarthosts.is_empty() {
@@ -138,15 +138,18 @@ impl<'a> Journey<'a> {
                 Host::Domain(name) => routes.smarthost(name).await,
             };
             let place = config.smarthosts.iter().take_while(|other| *other != smarthost).count();
-            for address in addresses.map_err(|attempt| self.tell_all(&attempt)).unwrap_or_default() {
+            for address in addresses
+                .map_err(|attempt| self.record_for_all(&attempt))
+                .unwrap_or_default()
+            {
                 let demand = match smarthost.tls {
-                    SmarthostTls::Starttls | SmarthostTls::Implicit => Demand::Verified,
-                    SmarthostTls::Optional => Demand::Opportunistic,
+                    SmarthostTls::Starttls | SmarthostTls::Implicit => TlsRequirement::Verified,
+                    SmarthostTls::Optional => TlsRequirement::Opportunistic,
                 };
                 let (name, way) = (smarthost.name(), Way::Smarthost(place));
-                let stop = Stop {
+                let stop = Endpoint {
                     address: SocketAddr::new(address, smarthost.port),
-                    terms: Terms { name, demand, way },
+                    terms: ConnectionParams { name, demand, way },
                     helo: service_name,
                     smarthost: Some(smarthost),
                 };
@@ -165,7 +168,7 @@ impl<'a> Journey<'a> {
                 return match host.is_ourselves || host.is_loopback {
                     true => self.end_with(&self.looping()),
                     false => {
-                        self.visit_host(&address.to_string(), &host, Demand::Opportunistic, true)
+                        self.visit_host(&address.to_string(), &host, TlsRequirement::Opportunistic, true)
                             .await
                     }
                 };
@@ -194,7 +197,7 @@ impl<'a> Journey<'a> {
             for (name, host) in hosts {
                 match host.and_then(|host| Ok((route.demand(name, &host)?, host))) {
                     Ok((demand, host)) => self.visit_host(name.as_str(), &host, demand, route.is_implicit).await?,
-                    Err(attempt) => self.tell_all(&attempt),
+                    Err(attempt) => self.record_for_all(&attempt),
                 }
             }
         }
@@ -207,14 +210,20 @@ impl<'a> Journey<'a> {
     }
 
     /// `is_only` means that the domain has no MX record and is its own mail host.
-    async fn visit_host(&mut self, name: &str, host: &Exchanger, demand: Demand, is_only: bool) -> ControlFlow<()> {
+    async fn visit_host(
+        &mut self,
+        name: &str,
+        host: &Exchanger,
+        demand: TlsRequirement,
+        is_only: bool,
+    ) -> ControlFlow<()> {
         if host.is_loopback {
             let words = format!("the mail server {name} has only a loopback or unspecified address");
             self.dead_end = Some(ours(StatusCode(5, 4, 6), words));
             return Continue(());
         }
         if host.addresses.is_empty() {
-            self.tell_all(&match is_only {
+            self.record_for_all(&match is_only {
                 true => ours(
                     StatusCode(5, 1, 2),
                     format!("{name} has neither an MX record nor a usable address"),
@@ -231,13 +240,13 @@ impl<'a> Journey<'a> {
         for address in &host.addresses {
             let Some(source) = source_for(&self.parcel.host, *address, &sources) else {
                 let words = format!("{name} is at {address}, and this node has no sender address of that family");
-                self.tell_all(&ours(StatusCode(4, 4, 4), words));
+                self.record_for_all(&ours(StatusCode(4, 4, 4), words));
                 continue;
             };
             let (name, demand, way) = (name.to_owned(), demand.clone(), Way::From(source));
-            let stop = Stop {
+            let stop = Endpoint {
                 address: SocketAddr::new(*address, Listener::Smtp.standard_port()),
-                terms: Terms { name, demand, way },
+                terms: ConnectionParams { name, demand, way },
                 helo,
                 smarthost: None,
             };
@@ -246,7 +255,7 @@ impl<'a> Journey<'a> {
         Continue(())
     }
 
-    async fn visit(&mut self, stop: &Stop<'_>) -> ControlFlow<()> {
+    async fn visit(&mut self, stop: &Endpoint<'_>) -> ControlFlow<()> {
         let courier = self.courier;
         let share = Share {
             connections: stop
@@ -264,7 +273,7 @@ impl<'a> Journey<'a> {
                     }
                 }
                 Err(Denied::Resting(trouble)) => {
-                    self.tell_unopened(stop, trouble);
+                    self.record_open_failure(stop, trouble);
                     return Continue(());
                 }
                 Err(Denied::Busy(retry_after)) => {
@@ -283,7 +292,7 @@ impl<'a> Journey<'a> {
     }
 
     /// Returns `Continue` if the message should wait for another connection to the same host.
-    async fn use_lease(&mut self, stop: &Stop<'_>, mut lease: Lease<'_, Connection>) -> ControlFlow<()> {
+    async fn use_lease(&mut self, stop: &Endpoint<'_>, mut lease: Lease<'_, Connection>) -> ControlFlow<()> {
         let mut reused = lease.reuse(|connection| connection.meets(&stop.terms));
         reused.take_if(|connection| !connection.is_quiet());
         loop {
@@ -296,7 +305,7 @@ impl<'a> Journey<'a> {
                         if lease.failed(&trouble) {
                             return Continue(());
                         }
-                        self.tell_unopened(stop, trouble);
+                        self.record_open_failure(stop, trouble);
                         return Break(());
                     }
                 },
@@ -305,27 +314,31 @@ impl<'a> Journey<'a> {
             let talk = self.talk(stop, &mut connection, &mut lease).await;
             self.is_talking.store(false, Ordering::Relaxed);
             match talk {
-                Talk::CutOff(_) if has_ended(&self.parcel.claim) => return Break(()),
+                SessionResult::CutOff(_) if has_ended(&self.parcel.claim) => return Break(()),
                 // Servers close connections that have been open for long, or have carried much.
-                Talk::CutOff(_) if is_reused => continue,
-                Talk::CutOff(failure) => {
+                SessionResult::CutOff(_) if is_reused => continue,
+                SessionResult::CutOff(failure) => {
                     let is_sent_away = matches!(failure, Failure::Refused(_));
-                    let trouble = Trouble::from(failure);
-                    self.tell_all(&stop.at(trouble.attempt.clone(), connection.protection()));
+                    let trouble = ConnectionError::from(failure);
+                    self.record_for_all(&stop.at(trouble.attempt.clone(), connection.protection()));
                     // Any other end may be the fault of this one message.
                     if is_sent_away {
                         lease.failed(&trouble);
                     }
                 }
-                Talk::Answered if connection.is_reusable() => lease.keep(connection),
-                Talk::Answered => {}
+                SessionResult::Answered if connection.is_reusable() => lease.keep(connection),
+                SessionResult::Answered => {}
             }
             self.servers_tried += 1;
             return Break(());
         }
     }
 
-    async fn open(&self, stop: &Stop<'_>, lease: &mut Lease<'_, Connection>) -> Result<Connection, Trouble> {
+    async fn open(
+        &self,
+        stop: &Endpoint<'_>,
+        lease: &mut Lease<'_, Connection>,
+    ) -> Result<Connection, ConnectionError> {
         let opening = Opening {
             address: stop.address,
             terms: &stop.terms,
@@ -347,7 +360,12 @@ impl<'a> Journey<'a> {
     }
 
     /// Offers the message for all open recipients, in as many transactions as the server wants.
-    async fn talk(&mut self, stop: &Stop<'_>, connection: &mut Connection, lease: &mut Lease<'_, Connection>) -> Talk {
+    async fn talk(
+        &mut self,
+        stop: &Endpoint<'_>,
+        connection: &mut Connection,
+        lease: &mut Lease<'_, Connection>,
+    ) -> SessionResult {
         let parcel = self.parcel;
         let by_mx = self.courier.config.dkim.signatures;
         let signatures = stop.smarthost.map_or(by_mx, |smarthost| smarthost.signatures);
@@ -366,7 +384,7 @@ impl<'a> Journey<'a> {
             {
                 Ok(outcomes) => outcomes,
                 Err(error) => {
-                    self.tell_all(&ours(StatusCode(4, 3, 0), format!("read the message: {error}")));
+                    self.record_for_all(&ours(StatusCode(4, 3, 0), format!("read the message: {error}")));
                     self.open.clear();
                     break;
                 }
@@ -377,17 +395,17 @@ impl<'a> Journey<'a> {
                 && is_first
                 && outcomes.iter().all(is_unanswered)
             {
-                return Talk::CutOff(failure.clone());
+                return SessionResult::CutOff(failure.clone());
             }
             is_first = false;
             for (at, outcome) in std::mem::take(&mut left).into_iter().zip(outcomes) {
                 match self.judge(at, outcome, connection) {
-                    Some(attempt) => self.tell(at, stop.at(attempt, connection.protection())),
+                    Some(attempt) => self.record_result(at, stop.at(attempt, connection.protection())),
                     None => left.push(at),
                 }
             }
         }
-        Talk::Answered
+        SessionResult::Answered
     }
 
     /// None if the recipient is left for the next transaction.
@@ -409,7 +427,7 @@ impl<'a> Journey<'a> {
             Outcome::CutOff {
                 failure,
                 is_in_doubt: false,
-            } => Trouble::from(failure).attempt,
+            } => ConnectionError::from(failure).attempt,
             Outcome::CutOff {
                 failure,
                 is_in_doubt: true,
@@ -425,7 +443,7 @@ impl<'a> Journey<'a> {
     }
 
     /// Records a result for one recipient. It replaces an earlier result unless it is less informative.
-    fn tell(&mut self, at: usize, attempt: Attempt) {
+    fn record_result(&mut self, at: usize, attempt: Attempt) {
         let weight = |attempt: &Attempt| {
             let is_of_security = attempt.status.1 == 7;
             (
@@ -446,22 +464,22 @@ impl<'a> Journey<'a> {
         }
     }
 
-    fn tell_all(&mut self, attempt: &Attempt) {
+    fn record_for_all(&mut self, attempt: &Attempt) {
         for at in self.open.clone() {
-            self.tell(at, attempt.clone());
+            self.record_result(at, attempt.clone());
         }
     }
 
     /// A smarthost that takes no mail is a mistake that the administrator can correct, so it only defers.
-    fn tell_unopened(&mut self, stop: &Stop<'_>, trouble: Trouble) {
+    fn record_open_failure(&mut self, stop: &Endpoint<'_>, trouble: ConnectionError) {
         match trouble.as_no_mail().filter(|_| stop.smarthost.is_none()) {
             Some(no_mail) => self.dead_end = Some(stop.at(no_mail, Protection::Clear)),
-            None => self.tell_all(&stop.at(trouble.attempt, Protection::Clear)),
+            None => self.record_for_all(&stop.at(trouble.attempt, Protection::Clear)),
         }
     }
 
     fn end_with(&mut self, attempt: &Attempt) -> ControlFlow<()> {
-        self.tell_all(attempt);
+        self.record_for_all(attempt);
         Break(())
     }
 
@@ -473,7 +491,7 @@ impl<'a> Journey<'a> {
     }
 }
 
-impl Stop<'_> {
+impl Endpoint<'_> {
     fn at(&self, attempt: Attempt, protection: Protection) -> Attempt {
         let remote = Some(Remote {
             name: self.terms.name.clone(),

@@ -13,9 +13,9 @@ use super::limits::{ROUTE_KEPT_MAX, ROUTE_KEPT_MIN, ROUTES_KEPT_MAX};
 /// A value and its expiry time.
 type Cell<V> = Arc<OnceCell<(V, Instant)>>;
 
-pub(super) struct Memo<K, V>(Mutex<HashMap<K, Cell<V>>>);
+pub(super) struct TtlCache<K, V>(Mutex<HashMap<K, Cell<V>>>);
 
-impl<K: Clone + Eq + Hash, V: Clone> Memo<K, V> {
+impl<K: Clone + Eq + Hash, V: Clone> TtlCache<K, V> {
     pub(super) fn new() -> Self {
         Self(Mutex::default())
     }

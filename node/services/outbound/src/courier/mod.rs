@@ -45,11 +45,11 @@ use self::scheduler::Scheduler;
 use self::tls::Tls;
 use self::tokens::Tokens;
 use super::fitness::Fitness;
-use super::parcel::{Attempt, NotTried, Parcel};
+use super::parcel::{Attempt, ClaimedMessage, NotTried};
 
 /// The outbound SMTP client. Cheap to clone. It must also run as a worker, which closes idle connections.
 #[derive(Clone)]
-pub struct Courier(Arc<Inner>);
+pub struct SmtpClient(Arc<Inner>);
 
 struct Inner {
     config: OutboundConfig,
@@ -69,7 +69,7 @@ struct Inner {
     smarthost_connections: usize,
 }
 
-impl Courier {
+impl SmtpClient {
     /// Creates the client for `node`. Returns `None` if outbound mail is not configured. Blocks while it reads files.
     pub fn new(cluster: &ClusterConfig, node: &NodeConfig, resolver: Resolver, fitness: Fitness) -> Option<Self> {
         let config = cluster.outbound.clone()?;
@@ -106,12 +106,12 @@ impl Courier {
     ///
     /// # Errors
     /// When too many messages wait for the same host, or the claim has expired.
-    pub async fn send(&self, parcel: Parcel) -> Result<Vec<Attempt>, NotTried> {
-        journey::travel(&self.0, &parcel).await
+    pub async fn send(&self, parcel: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
+        journey::attempt_delivery(&self.0, &parcel).await
     }
 }
 
-impl Worker for Courier {
+impl Worker for SmtpClient {
     const NAME: &'static str = "courier";
 
     async fn work(&self) {
@@ -136,10 +136,7 @@ fn describe_metrics() {
         "holdfast_outbound_hosts_resting",
         "hosts of other sites that are in backoff after a failure"
     );
-    describe_counter!(
-        "holdfast_dns_bogus_total",
-        "DNS answers that failed DNSSEC validation"
-    );
+    describe_counter!("holdfast_dns_bogus_total", "DNS answers that failed DNSSEC validation");
     counter!("holdfast_dns_bogus_total").increment(0);
     describe_counter!(
         "holdfast_outbound_sts_failures_total",

@@ -18,9 +18,9 @@ use net::resolver::{Answer, NoAnswer, Resolver, text_of};
 
 use super::dane::Dane;
 use super::limits::{HOST_ADDRESSES_MAX, MX_HOSTS_MAX};
-use super::memo::Memo;
+use super::memo::TtlCache;
 use super::sts::{Policies, Policy};
-use super::tls::{Demand, Tls};
+use super::tls::{Tls, TlsRequirement};
 use super::trouble::ours;
 use crate::parcel::Attempt;
 
@@ -31,9 +31,9 @@ pub(super) struct Routes {
     ourselves: Ourselves,
     /// The types of address that this node can send to, and then the others.
     families: (Vec<RecordType>, Vec<RecordType>),
-    domains: Memo<Domain, Result<Arc<Route>, Attempt>>,
-    hosts: Memo<Domain, Result<Arc<Exchanger>, Attempt>>,
-    smarthosts: Memo<Domain, Result<Vec<IpAddr>, Attempt>>,
+    domains: TtlCache<Domain, Result<Arc<Route>, Attempt>>,
+    hosts: TtlCache<Domain, Result<Arc<Exchanger>, Attempt>>,
+    smarthosts: TtlCache<Domain, Result<Vec<IpAddr>, Attempt>>,
 }
 
 /// The route to one domain.
@@ -83,9 +83,9 @@ impl Routes {
             resolver,
             ourselves: Ourselves::of(cluster),
             families: [RecordType::A, RecordType::AAAA].into_iter().partition(is_usable),
-            domains: Memo::new(),
-            hosts: Memo::new(),
-            smarthosts: Memo::new(),
+            domains: TtlCache::new(),
+            hosts: TtlCache::new(),
+            smarthosts: TtlCache::new(),
         }
     }
 
@@ -202,7 +202,7 @@ impl Routes {
 
 impl Route {
     /// The TLS that mail for this domain needs at the host `name`, or why it must not go there.
-    pub(super) fn demand(&self, name: &Domain, host: &Exchanger) -> Result<Demand, Attempt> {
+    pub(super) fn demand(&self, name: &Domain, host: &Exchanger) -> Result<TlsRequirement, Attempt> {
         let domain = self.is_secure.then_some(&self.domain);
         let dane = host
             .tlsa
@@ -211,15 +211,15 @@ impl Route {
         match (dane, &self.policy) {
             // RFC 8461 2: DANE takes precedence. But an attacker who can forge the MX records can name a host with their own TLSA
             // records.
-            (Some(dane), policy) if self.is_secure || policy.is_none() => Ok(Demand::Dane(Arc::new(dane))),
-            (_, Some(policy)) if policy.allows(name) => Ok(Demand::Verified),
+            (Some(dane), policy) if self.is_secure || policy.is_none() => Ok(TlsRequirement::Dane(Arc::new(dane))),
+            (_, Some(policy)) if policy.allows(name) => Ok(TlsRequirement::Verified),
             (_, Some(_)) => {
                 let words = format!("the MTA-STS policy of {} does not name its MX host {name}", self.domain);
                 Err(ours(StatusCode(4, 7, 5), words))
             }
             // RFC 7672 2.2: unusable TLSA records still require TLS.
-            (_, None) if host.tlsa.is_some() => Ok(Demand::Encrypted),
-            (_, None) => Ok(Demand::Opportunistic),
+            (_, None) if host.tlsa.is_some() => Ok(TlsRequirement::Encrypted),
+            (_, None) => Ok(TlsRequirement::Opportunistic),
         }
     }
 }

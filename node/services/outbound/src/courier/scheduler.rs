@@ -9,7 +9,7 @@
 //! | connection (`places`) | [`CONNECTIONS_MAX`]; fewer for unknown or dead hosts | Limits file descriptors. |
 //! | work (`turns`) | [`TURNS_MAX`] | Limits work and memory. A connection releases it while the remote server is slow, so thousands of silent hosts delay no other mail. |
 //!
-//! A host that has failed is in backoff ([`Rest`]): its messages get the same failure immediately. After the backoff, one of them
+//! A host that has failed is in backoff ([`Backoff`]): its messages get the same failure immediately. After the backoff, one of them
 //! retries.
 //!
 //! Must not know: what a connection or a message is.
@@ -23,13 +23,13 @@ use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, timeout};
 
-use super::connection::Terms;
+use super::connection::ConnectionParams;
 use super::limits::{
     CONNECT_WITHIN, CONNECTIONS_MAX, HOST_AWAITED, HOST_KEPT, HOST_WAITING_MAX, HOSTS_KEPT_MAX, IDLE_KEPT, IDLE_MAX,
     NARROWED_FOR, PUT_OFF_MAX, PUT_OFF_MIN, REST_MAX, REST_MIN, RETRIALS_MAX, SILENT_AFTER, SILENT_WAITING_MAX,
     TRIALS_MAX, TURNS_MAX, WIDENED_BY,
 };
-use super::trouble::Trouble;
+use super::trouble::ConnectionError;
 
 /// Grants connection leases per host. `C` is the connection type.
 pub(super) struct Scheduler<C> {
@@ -77,9 +77,9 @@ struct HostState<C> {
     /// The retry time given to the last deferred message.
     put_off_until: Instant,
     /// The backoff after a failure that affects all mail for the host.
-    rest: Option<Rest>,
+    rest: Option<Backoff>,
     /// The backoffs after failures that affect only mail with these connection parameters.
-    rests: HashMap<Terms, Rest>,
+    rests: HashMap<ConnectionParams, Backoff>,
 }
 
 struct Idle<C> {
@@ -88,8 +88,8 @@ struct Idle<C> {
     _permit: OwnedSemaphorePermit,
 }
 
-struct Rest {
-    trouble: Trouble,
+struct Backoff {
+    trouble: ConnectionError,
     length: Duration,
     until: Instant,
 }
@@ -97,17 +97,17 @@ struct Rest {
 /// Why a message gets no lease.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Denied {
-    Resting(Trouble),
+    Resting(ConnectionError),
     /// Too many messages wait, or they wait too long. The message may be retried after this time.
     Busy(Duration),
 }
 
 /// The right to one connection to one host.
 pub(super) struct Lease<'a, C> {
-    pub(super) turn: Turn<'a>,
+    pub(super) turn: WorkPermit<'a>,
     scheduler: &'a Scheduler<C>,
     host: Arc<Host<C>>,
-    terms: &'a Terms,
+    terms: &'a ConnectionParams,
     lane: Option<OwnedSemaphorePermit>,
     /// Held until the host has answered.
     trial: Vec<SemaphorePermit<'a>>,
@@ -116,7 +116,7 @@ pub(super) struct Lease<'a, C> {
 }
 
 /// The work permit of a connection.
-pub(super) struct Turn<'a> {
+pub(super) struct WorkPermit<'a> {
     turns: &'a Semaphore,
     held: Option<SemaphorePermit<'a>>,
 }
@@ -139,7 +139,7 @@ impl<C> Scheduler<C> {
     pub(super) async fn lease<'a>(
         &'a self,
         address: SocketAddr,
-        terms: &'a Terms,
+        terms: &'a ConnectionParams,
         share: Share,
     ) -> Result<Lease<'a, C>, Denied> {
         let host = lock(&self.hosts)
@@ -169,7 +169,7 @@ impl<C> Scheduler<C> {
             lock(&host.state).tried_since = Some(Instant::now());
         }
         Ok(Lease {
-            turn: Turn { turns, held },
+            turn: WorkPermit { turns, held },
             scheduler: self,
             host,
             terms,
@@ -180,7 +180,7 @@ impl<C> Scheduler<C> {
         })
     }
 
-    async fn lane(&self, host: &Host<C>, terms: &Terms) -> Result<OwnedSemaphorePermit, Denied> {
+    async fn lane(&self, host: &Host<C>, terms: &ConnectionParams) -> Result<OwnedSemaphorePermit, Denied> {
         let since = Instant::now();
         let _waiting = host.waiting.try_acquire().map_err(|_| lock(&host.state).put_off())?;
         let (mut lane, mut waiting_for_silent) = (pin!(host.lanes.clone().acquire_owned()), None);
@@ -269,7 +269,7 @@ impl<C> HostState<C> {
     }
 
     /// Fails during a backoff. The backoff of a host continues while a retry gets no answer.
-    fn admits(&self, terms: &Terms) -> Result<(), Denied> {
+    fn admits(&self, terms: &ConnectionParams) -> Result<(), Denied> {
         let now = Instant::now();
         let of_host = self.rest.as_ref().filter(|rest| now < rest.until || self.is_silent());
         match of_host.or_else(|| self.rests.get(terms).filter(|rest| now < rest.until)) {
@@ -293,9 +293,9 @@ impl<C> HostState<C> {
     }
 }
 
-impl Rest {
+impl Backoff {
     /// Returns the backoff after `trouble`. Connections that fail together count once.
-    fn after(earlier: Option<Self>, trouble: &Trouble) -> Self {
+    fn after(earlier: Option<Self>, trouble: &ConnectionError) -> Self {
         let length = match earlier {
             Some(earlier) if Instant::now() < earlier.until => return earlier,
             Some(earlier) => REST_MAX.min(2 * earlier.length),
@@ -341,11 +341,11 @@ impl<C> Lease<'_, C> {
 
     /// Records that the connection did not become ready, or that the server rejected it. Returns true if the host is only at its
     /// connection limit: the message can then wait for an existing connection.
-    pub(super) fn failed(mut self, trouble: &Trouble) -> bool {
+    pub(super) fn failed(mut self, trouble: &ConnectionError) -> bool {
         let mut state = lock(&self.host.state);
         state.talking -= usize::from(std::mem::take(&mut self.is_talking));
         if !trouble.cause.is_of_host() {
-            let rest = Rest::after(state.rests.remove(self.terms), trouble);
+            let rest = Backoff::after(state.rests.remove(self.terms), trouble);
             state.rests.insert(self.terms.clone(), rest);
             return false;
         }
@@ -358,7 +358,7 @@ impl<C> Lease<'_, C> {
         if has_enough {
             state.narrowed_until = Instant::now() + NARROWED_FOR;
         } else {
-            (state.is_proven, state.rest) = (false, Some(Rest::after(state.rest.take(), trouble)));
+            (state.is_proven, state.rest) = (false, Some(Backoff::after(state.rest.take(), trouble)));
         }
         has_enough
     }
@@ -385,7 +385,7 @@ impl<C> Drop for Lease<'_, C> {
     }
 }
 
-impl Turn<'_> {
+impl WorkPermit<'_> {
     /// Waits for the far side. If that takes longer than `patience`, another connection gets the turn.
     pub(super) async fn wait<T>(&mut self, patience: Duration, far_side: impl Future<Output = T>) -> T {
         let mut far_side = pin!(far_side);
@@ -426,7 +426,7 @@ mod tests {
     use super::*;
     use crate::courier::connection::Way;
     use crate::courier::limits::{CONNECT_SLOW_AFTER, HOST_CONNECTIONS_MAX};
-    use crate::courier::tls::Demand;
+    use crate::courier::tls::TlsRequirement;
     use crate::courier::trouble::Cause;
 
     const ROUND_TRIP: Duration = Duration::from_millis(10);
@@ -453,10 +453,10 @@ mod tests {
         }
     }
 
-    fn terms(name: &str) -> Terms {
-        Terms {
+    fn terms(name: &str) -> ConnectionParams {
+        ConnectionParams {
             name: name.to_owned(),
-            demand: Demand::Opportunistic,
+            demand: TlsRequirement::Opportunistic,
             way: Way::Smarthost(0),
         }
     }
@@ -477,7 +477,7 @@ mod tests {
                         let takes = if self.room == 0 { CONNECT_WITHIN } else { ROUND_TRIP };
                         lease.turn.wait(CONNECT_SLOW_AFTER, sleep(takes)).await;
                         if Arc::strong_count(&self.open) > self.room {
-                            match lease.failed(&Trouble::new(Cause::Unreachable, "no")) {
+                            match lease.failed(&ConnectionError::new(Cause::Unreachable, "no")) {
                                 true => continue,
                                 false => break,
                             }
@@ -582,7 +582,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_wrong_certificate_for_one_name_stops_no_other_name_at_that_address() {
         let (scheduler, address) = (Scheduler::<()>::new(), far(1, 1).address());
-        let (wrong, right, trouble) = (terms("wrong"), terms("right"), Trouble::new(Cause::Tls, "no"));
+        let (wrong, right, trouble) = (terms("wrong"), terms("right"), ConnectionError::new(Cause::Tls, "no"));
         assert!(!scheduler.lease(address, &wrong, SHARE).await.unwrap().failed(&trouble));
         assert_eq!(
             scheduler.lease(address, &wrong, SHARE).await.err(),

@@ -243,7 +243,7 @@ impl Site {
     }
 
     /// It has no fit address, so it connects to no MX host.
-    async fn courier(&self, smarthosts: &str, records: Vec<(&'static str, RData)>) -> Courier {
+    async fn courier(&self, smarthosts: &str, records: Vec<(&'static str, RData)>) -> SmtpClient {
         let text = format!(
             "[cluster]\nname = 'c'\n[service]\nnames = ['mail.here.test']\n[outbound]\n{smarthosts}\n\
              [[node]]\nname = 'n1'\nhost = '192.0.2.1'\nstate_dir = 'state'\n\
@@ -251,7 +251,7 @@ impl Site {
         );
         let config = ClusterConfig::parse(&self.dir.path().join("cluster.toml"), &text).unwrap();
         let resolver = Resolver::new(&[resolver(records).await]);
-        Courier::new(&config, &config.nodes[0], resolver, Fitness::default()).unwrap()
+        SmtpClient::new(&config, &config.nodes[0], resolver, Fitness::default()).unwrap()
     }
 }
 
@@ -267,7 +267,7 @@ impl Content for Text {
     }
 }
 
-fn parcel(host: &str, locals: &[&str]) -> Parcel {
+fn parcel(host: &str, locals: &[&str]) -> ClaimedMessage {
     let host = host
         .parse()
         .map_or_else(|_| Host::Domain(Domain::new(host).unwrap()), Host::Literal);
@@ -277,7 +277,7 @@ fn parcel(host: &str, locals: &[&str]) -> Parcel {
             RecipientDsn::default(),
         )
     };
-    Parcel {
+    ClaimedMessage {
         sender: ReversePath::Null,
         dsn: MessageDsn::default(),
         recipients: locals.iter().map(recipient).collect(),
@@ -290,7 +290,7 @@ fn parcel(host: &str, locals: &[&str]) -> Parcel {
 }
 
 /// The status of each attempt, its protection, and its words.
-async fn told(courier: &Courier, parcel: Parcel) -> Vec<String> {
+async fn told(courier: &SmtpClient, parcel: ClaimedMessage) -> Vec<String> {
     let told = |attempt: Attempt| {
         let class = match attempt.verdict {
             Verdict::Sent { .. } => 2,
@@ -304,7 +304,7 @@ async fn told(courier: &Courier, parcel: Parcel) -> Vec<String> {
     courier.send(parcel).await.unwrap().into_iter().map(told).collect()
 }
 
-async fn told_one(courier: &Courier) -> String {
+async fn told_one(courier: &SmtpClient) -> String {
     told(courier, parcel("far.test", &["ann"])).await.remove(0)
 }
 
@@ -432,7 +432,7 @@ async fn no_message_is_completed_after_its_claim_or_without_all_its_content() {
     })));
     assert!(
         courier
-            .send(Parcel {
+            .send(ClaimedMessage {
                 claim,
                 content,
                 ..parcel("far.test", &["ann"])
@@ -443,7 +443,7 @@ async fn no_message_is_completed_after_its_claim_or_without_all_its_content() {
     let content = Arc::new(Text(Arc::new(|| Err(io::Error::other("no shelf")))));
     let unread = told(
         &courier,
-        Parcel {
+        ClaimedMessage {
             content,
             ..parcel("far.test", &["ann"])
         },
@@ -553,7 +553,7 @@ async fn a_connection_without_ehlo_bounces_nothing_for_a_missing_extension_and_i
         ..Server::default()
     };
     let courier = Site::new().courier(&server.table(OPTIONAL).await, vec![]).await;
-    let utf8 = Parcel {
+    let utf8 = ClaimedMessage {
         is_utf8: true,
         ..parcel("far.test", &["jörg"])
     };

@@ -23,7 +23,7 @@ use crate::parcel::Protection;
 
 /// The TLS that a connection must have.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Demand {
+pub(super) enum TlsRequirement {
     /// TLS if available, otherwise clear text (RFC 7435).
     Opportunistic,
     /// TLS with any certificate.
@@ -34,7 +34,7 @@ pub(super) enum Demand {
     Dane(Arc<Dane>),
 }
 
-impl Demand {
+impl TlsRequirement {
     /// What a connection has after a handshake that met this demand.
     pub(super) fn protection(&self) -> Protection {
         match self {
@@ -65,7 +65,7 @@ impl Tls {
         }
         let (provider, roots) = (Arc::new(default_provider()), Arc::new(roots));
         let verifier = Verifier {
-            demand: Demand::Opportunistic,
+            demand: TlsRequirement::Opportunistic,
             roots: roots.clone(),
             algorithms: provider.signature_verification_algorithms,
         };
@@ -87,10 +87,10 @@ impl Tls {
         &self,
         tcp: TcpStream,
         name: &str,
-        demand: &Demand,
+        demand: &TlsRequirement,
     ) -> Result<TlsStream<TcpStream>, String> {
         let name = match demand {
-            Demand::Dane(dane) => &dane.base,
+            TlsRequirement::Dane(dane) => &dane.base,
             _ => name,
         };
         let name =
@@ -102,7 +102,7 @@ impl Tls {
         }
     }
 
-    fn config(&self, demand: &Demand) -> Arc<ClientConfig> {
+    fn config(&self, demand: &TlsRequirement) -> Arc<ClientConfig> {
         if demand.protection() == Protection::Encrypted {
             return self.lenient.clone();
         }
@@ -133,7 +133,7 @@ fn in_words(error: &io::Error) -> String {
 
 #[derive(Debug)]
 struct Verifier {
-    demand: Demand,
+    demand: TlsRequirement,
     roots: Arc<RootCertStore>,
     algorithms: WebPkiSupportedAlgorithms,
 }
@@ -156,13 +156,13 @@ impl ServerCertVerifier for Verifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         match &self.demand {
-            Demand::Opportunistic | Demand::Encrypted => {}
-            Demand::Verified => {
+            TlsRequirement::Opportunistic | TlsRequirement::Encrypted => {}
+            TlsRequirement::Verified => {
                 let own = ParsedCertificate::try_from(own)?;
                 verify_server_cert_signed_by_trust_anchor(&own, &self.roots, chain, now, self.algorithms.all)?;
                 verify_server_name(&own, name)?;
             }
-            Demand::Dane(dane) => dane.check(own, chain, now, &self.algorithms)?,
+            TlsRequirement::Dane(dane) => dane.check(own, chain, now, &self.algorithms)?,
         }
         Ok(ServerCertVerified::assertion())
     }

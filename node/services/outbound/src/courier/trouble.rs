@@ -4,14 +4,14 @@ use std::fmt::Display;
 
 use mail_model::StatusCode;
 use net::resolver::NoAnswer;
-use smtp_wire::client::{Failure, Lack, Reply};
+use smtp_wire::client::{Failure, Reply, UnmetRequirement};
 use smtp_wire::limits::REPLY_KEPT_BYTES_MAX;
 
 use crate::parcel::{Attempt, Verdict};
 
 /// Why a connection did not become ready, or failed later.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Trouble {
+pub(super) struct ConnectionError {
     pub(super) cause: Cause,
     /// Always deferred.
     pub(super) attempt: Attempt,
@@ -45,7 +45,7 @@ impl Cause {
     }
 }
 
-impl Trouble {
+impl ConnectionError {
     pub(super) fn new(cause: Cause, words: impl Display) -> Self {
         let (subject, detail) = match cause {
             Cause::Unreachable => (4, 1),
@@ -68,7 +68,7 @@ impl Trouble {
     }
 }
 
-impl From<Failure> for Trouble {
+impl From<Failure> for ConnectionError {
     fn from(failure: Failure) -> Self {
         match &failure {
             // A rejected connection says nothing about the recipient.
@@ -125,11 +125,11 @@ pub(super) fn refused(reply: &Reply) -> Attempt {
     theirs(if is_lasting { Verdict::Failed } else { Verdict::Deferred }, reply)
 }
 
-pub(super) fn lacking(lack: Lack) -> Attempt {
+pub(super) fn lacking(lack: UnmetRequirement) -> Attempt {
     let (subject, detail) = match lack {
-        Lack::Room(_) => (3, 4),
-        Lack::Utf8Address => (6, 7),
-        Lack::Utf8Header => (6, 9),
+        UnmetRequirement::Room(_) => (3, 4),
+        UnmetRequirement::Utf8Address => (6, 7),
+        UnmetRequirement::Utf8Header => (6, 9),
     };
     ours(StatusCode(5, subject, detail), lack)
 }
@@ -154,7 +154,7 @@ mod tests {
             (StatusCode(4, 3, 2), "521 5.3.2 no mail here", Some(Verdict::Failed)),
             (StatusCode(4, 7, 1), "521 5.7.1 blocked using list.test", None),
         ] {
-            let trouble = Trouble {
+            let trouble = ConnectionError {
                 cause: Cause::Refused,
                 attempt: Attempt {
                     is_reply: true,

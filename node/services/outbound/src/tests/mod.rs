@@ -10,7 +10,7 @@ use mail_model::{Notify, ReversePath};
 use mailstore::command::OutboundChange;
 use mailstore::front::Outgoing;
 use mailstore::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MIN, QUEUED_MS};
-use mailstore::record::NoticesTo;
+use mailstore::record::DsnTarget;
 use mailstore::testing::{Fault, N1, N2, ONE, TWO, mailbox, message, outgoing};
 
 use self::world::{PLACES, World, inbox};
@@ -21,7 +21,7 @@ fn mail() -> Outgoing {
     outgoing(&["x@a.org"])
 }
 
-fn mail_with(notices_to: NoticesTo) -> Outgoing {
+fn mail_with(notices_to: DsnTarget) -> Outgoing {
     let mut mail = mail();
     mail.envelope.notices_to = notices_to;
     mail
@@ -266,7 +266,7 @@ async fn no_notice_leaves_for_a_stranger_or_about_a_notice() {
     let _node = world.sender(N1);
     let (carl, ann) = (mailbox("carl@c.org"), mailbox("ann@test.example"));
     for sender in [&carl, &carl, &ann, &ann] {
-        world.send(mail_with(NoticesTo::Unproven(sender.clone()))).await;
+        world.send(mail_with(DsnTarget::Unproven(sender.clone()))).await;
         world.call().await.reply("550 no");
     }
     assert_eq!(world.queued().await, []);
@@ -276,7 +276,7 @@ async fn no_notice_leaves_for_a_stranger_or_about_a_notice() {
         "one a day"
     );
 
-    world.send(mail_with(NoticesTo::Known(carl.clone()))).await;
+    world.send(mail_with(DsnTarget::Known(carl.clone()))).await;
     world.call().await.reply("550 no");
     world.queued().await;
     let notice = world.call().await;

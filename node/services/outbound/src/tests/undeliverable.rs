@@ -5,7 +5,7 @@ use mailstore::testing::forwarded;
 
 use super::*;
 
-fn from(notices_to: NoticesTo) -> Outgoing {
+fn from(notices_to: DsnTarget) -> Outgoing {
     let mut mail = forwarded(&["x@a.org"]);
     mail.envelope.notices_to = notices_to;
     mail
@@ -26,18 +26,18 @@ async fn kept(world: &World) -> Vec<Vec<u8>> {
 #[tokio::test(start_paused = true)]
 async fn m16_a_refused_message_is_kept_unless_it_is_bounced_or_in_a_mailbox() {
     let (ann, carl) = (mailbox("ann@test.example"), mailbox("carl@c.org"));
-    let mut never = from(NoticesTo::Known(ann.clone()));
+    let mut never = from(DsnTarget::Known(ann.clone()));
     never.recipients[0].dsn.notify = Some(Notify::default());
-    let mut with_copy = from(NoticesTo::Unproven(carl.clone()));
+    let mut with_copy = from(DsnTarget::Unproven(carl.clone()));
     with_copy.recipients[0].forwarded.as_mut().unwrap().copy = LocalCopy::InMailbox;
     // Whether it is kept, and the notices of Ann and of the postmaster.
     for (mail, expected) in [
-        (from(NoticesTo::Unproven(carl)), (true, 0, 1)),
-        (from(NoticesTo::Unproven(ann.clone())), (true, 1, 0)),
-        (from(NoticesTo::Nobody), (true, 0, 0)),
-        (from(NoticesTo::Known(mailbox("gone@test.example"))), (true, 0, 1)),
+        (from(DsnTarget::Unproven(carl)), (true, 0, 1)),
+        (from(DsnTarget::Unproven(ann.clone())), (true, 1, 0)),
+        (from(DsnTarget::Nobody), (true, 0, 0)),
+        (from(DsnTarget::Known(mailbox("gone@test.example"))), (true, 0, 1)),
         (never, (true, 0, 0)),
-        (from(NoticesTo::Known(ann)), (false, 1, 0)),
+        (from(DsnTarget::Known(ann)), (false, 1, 0)),
         (with_copy, (false, 0, 1)),
     ] {
         let (mut world, case) = (World::new().await, format!("{mail:?}"));
@@ -61,7 +61,7 @@ async fn m16_a_message_is_kept_if_its_bounce_is_refused_too() {
     for (reply, expected) in [("250 ok", vec![]), ("550 no", vec![message(1)])] {
         let mut world = World::new().await;
         let _node = world.sender(N1);
-        world.send(from(NoticesTo::Known(mailbox("carl@c.org")))).await;
+        world.send(from(DsnTarget::Known(mailbox("carl@c.org")))).await;
         world.call().await.reply("550 no");
         world.queued().await;
         world.call().await.reply(reply);
@@ -75,7 +75,7 @@ async fn m16_a_message_is_kept_if_an_administrator_gives_up_its_bounce() {
     for change in [OutboundChange::Remove, OutboundChange::Bounce] {
         let mut world = World::new().await;
         let _node = world.sender(N1);
-        world.send(from(NoticesTo::Known(mailbox("carl@c.org")))).await;
+        world.send(from(DsnTarget::Known(mailbox("carl@c.org")))).await;
         world.call().await.reply("550 no");
         world.queued().await;
         world.call().await.reply("451 busy");

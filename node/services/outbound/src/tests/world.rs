@@ -7,7 +7,7 @@ use std::time::Duration;
 use auth::testing::founding;
 use cluster_config::{DkimConfig, Networks, OutboundConfig};
 use delivery::log::DeliveryLog;
-use delivery::{Notifier, WayOut};
+use delivery::{Notifier, RelayPolicy};
 use directory::testing::{address, empty_group, mark};
 use directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, Found};
 use futures::TryStreamExt;
@@ -23,10 +23,10 @@ use tokio::task::JoinHandle;
 use tokio::time::sleep;
 use tokio_util::task::TaskTracker;
 
-use crate::dispatcher::{Dispatcher, Office};
+use crate::dispatcher::{Dispatcher, OutboundContext};
 use crate::limits::{GATHER_FOR, SLEEP_MAX};
-use crate::parcel::{Attempt, Form, NotTried, Parcel, Protection, Remote, Verdict};
-use crate::post::Post;
+use crate::parcel::{Attempt, ClaimedMessage, Form, NotTried, Protection, Remote, Verdict};
+use crate::post::OutboundEnv;
 use crate::roster::Roster;
 
 /// Recipients that each node works on at a time.
@@ -35,7 +35,7 @@ pub(super) const PLACES: usize = 600;
 /// A node's request to its SMTP client to send a message.
 pub(super) struct Call {
     pub(super) node: NodeId,
-    pub(super) parcel: Parcel,
+    pub(super) parcel: ClaimedMessage,
     pub(super) answer: oneshot::Sender<Result<Vec<Attempt>, NotTried>>,
 }
 
@@ -86,8 +86,8 @@ struct Scripted {
     calls: mpsc::UnboundedSender<Call>,
 }
 
-impl Post for Scripted {
-    async fn send(&self, parcel: Parcel) -> Result<Vec<Attempt>, NotTried> {
+impl OutboundEnv for Scripted {
+    async fn send(&self, parcel: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
         let (node, (answer, answered)) = (self.own, oneshot::channel());
         self.calls.send(Call { node, parcel, answer }).ok().unwrap();
         match answered.await {
@@ -195,7 +195,7 @@ impl World {
             smarthosts: Vec::new(),
             dkim: DkimConfig::default(),
         };
-        let office = Office {
+        let office = OutboundContext {
             post: Scripted {
                 own,
                 is_sender,
@@ -207,7 +207,7 @@ impl World {
                 dkim: dkim::Dkim::default(),
                 store: self.cluster.other_node(),
                 directory: self.directory.clone(),
-                way_out: WayOut::new(Some(config), Networks::default(), own, is_sender),
+                way_out: RelayPolicy::new(Some(config), Networks::default(), own, is_sender),
             },
             delivery_log: self.delivery_log.clone(),
             settings: settings(),

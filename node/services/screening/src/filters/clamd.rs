@@ -4,24 +4,26 @@ use bytes::Bytes;
 use cluster_config::FilterHost;
 use futures::{StreamExt, TryStreamExt};
 
-use super::link::{exchange, nonsense, piece};
-use super::{Opinion, Said};
+use super::link::{exchange, piece, protocol_error};
+use super::{FilterResponse, Opinion};
 use crate::{Action, Content, Envelope, Ground};
 
 /// ClamAV guesses the type of a stream from its first bytes, and unpacks attachments only if it sees mail. Our trace fields come
 /// first, so that the sender has no say in that guess.
-pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<Said> {
+pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<FilterResponse> {
     let chunks = piece(envelope.trace_fields())
         .chain(content.chunks(0))
         .map_ok(|chunk| framed(&chunk));
     let question = piece("zINSTREAM\0").chain(chunks).chain(piece(framed(b"")));
     let answer = exchange(host, question).await?;
-    said(&answer).ok_or_else(|| nonsense(&answer))
+    said(&answer).ok_or_else(|| protocol_error(&answer))
 }
 
 pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
     let answer = exchange(host, piece("zPING\0")).await?;
-    (answer == "PONG\0").then_some(()).ok_or_else(|| nonsense(&answer))
+    (answer == "PONG\0")
+        .then_some(())
+        .ok_or_else(|| protocol_error(&answer))
 }
 
 fn framed(chunk: &[u8]) -> Bytes {
@@ -29,15 +31,15 @@ fn framed(chunk: &[u8]) -> Bytes {
     [&length.to_be_bytes(), chunk].concat().into()
 }
 
-pub(super) fn said(answer: &str) -> Option<Said> {
+pub(super) fn said(answer: &str) -> Option<FilterResponse> {
     let (line, _) = answer.split_once('\0')?;
     if line.starts_with("INSTREAM size limit exceeded") {
-        return Some(Said::TooLarge);
+        return Some(FilterResponse::TooLarge);
     }
     let (action, words) = match line.strip_prefix("stream: ")? {
         "OK" => (Action::Pass, "no virus".to_owned()),
         other => (Action::Refuse, format!("virus {}", other.strip_suffix(" FOUND")?)),
     };
     let ground = Ground::Virus;
-    Some(Said::Opinion(Opinion { action, ground, words }))
+    Some(FilterResponse::Opinion(Opinion { action, ground, words }))
 }

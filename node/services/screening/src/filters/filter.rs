@@ -16,7 +16,7 @@ use mail_model::Address;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::{Said, clamd, rspamd, spamd};
+use super::{FilterResponse, clamd, rspamd, spamd};
 use crate::limits::FILTERED_AT_ONCE;
 use crate::{Content, Envelope};
 
@@ -64,7 +64,7 @@ impl Filter {
 
     /// Returns the first verdict from any host. The next host is tried when one fails or has used its share of the timeout; the
     /// slow host may still answer.
-    pub(super) async fn ask(&self, envelope: &Envelope, content: &Content) -> Option<Said> {
+    pub(super) async fn ask(&self, envelope: &Envelope, content: &Content) -> Option<FilterResponse> {
         let end = Instant::now() + self.config.timeout;
         let _place = timeout_at(end, self.places.acquire()).await.ok()?;
         let (well, troubled): (Vec<_>, Vec<_>) = self.hosts.iter().partition(|host| host.trouble().is_none());
@@ -98,7 +98,12 @@ impl Filter {
         verdict
     }
 
-    pub(super) async fn scan(&self, host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<Said> {
+    pub(super) async fn scan(
+        &self,
+        host: &FilterHost,
+        envelope: &Envelope,
+        content: &Content,
+    ) -> anyhow::Result<FilterResponse> {
         match self.config.kind {
             FilterKind::Rspamd => rspamd::scan(host, envelope, content).await,
             FilterKind::Spamd => spamd::scan(host, envelope, content, self.config.refuse_score).await,

@@ -50,7 +50,7 @@ pub(super) async fn exchange(
 }
 
 /// Builds the error for a response that violates the protocol.
-pub(super) fn nonsense(answer: &str) -> anyhow::Error {
+pub(super) fn protocol_error(answer: &str) -> anyhow::Error {
     let beginning: String = answer.trim().chars().take(FILTER_QUOTED_MAX).collect();
     anyhow!("it answers {beginning:?}")
 }

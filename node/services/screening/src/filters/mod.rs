@@ -39,7 +39,7 @@ struct Opinion {
 
 /// The response of a filter.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Said {
+enum FilterResponse {
     Opinion(Opinion),
     /// The message exceeds the filter's size limit.
     TooLarge,
@@ -110,7 +110,7 @@ async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Optio
         return None;
     }
     let said = match content.size() > config.message_bytes_max {
-        true => Some(Said::TooLarge),
+        true => Some(FilterResponse::TooLarge),
         false => filter.ask(envelope, content).await,
     };
     let (result, Opinion { action, ground, words }) = by_policy(config, said);
@@ -129,7 +129,7 @@ async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Optio
 }
 
 /// Returns a label for the filter's result, and the action that the cluster file maps it to.
-fn by_policy(config: &FilterConfig, said: Option<Said>) -> (&'static str, Opinion) {
+fn by_policy(config: &FilterConfig, said: Option<FilterResponse>) -> (&'static str, Opinion) {
     let without = |action, words: &str| Opinion {
         action,
         ground: match config.kind {
@@ -139,8 +139,10 @@ fn by_policy(config: &FilterConfig, said: Option<Said>) -> (&'static str, Opinio
         words: words.to_owned(),
     };
     let opinion = match (said, config.when_absent) {
-        (Some(Said::Opinion(opinion)), _) => opinion,
-        (Some(Said::TooLarge), _) => return ("too-large", without(Action::Pass, "not checked, it is too large")),
+        (Some(FilterResponse::Opinion(opinion)), _) => opinion,
+        (Some(FilterResponse::TooLarge), _) => {
+            return ("too-large", without(Action::Pass, "not checked, it is too large"));
+        }
         (None, WhenAbsent::Deliver) => return ("absent", without(Action::Pass, ABSENT)),
         (None, WhenAbsent::Defer) => return ("absent", without(Action::Defer, ABSENT)),
     };

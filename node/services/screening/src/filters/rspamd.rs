@@ -18,8 +18,8 @@ use mail_model::{Address, ReversePath};
 use serde::Deserialize;
 use tokio::task::spawn_blocking;
 
-use super::link::{connect, nonsense};
-use super::{Opinion, Said};
+use super::link::{connect, protocol_error};
+use super::{FilterResponse, Opinion};
 use crate::limits::{FILTER_ANSWER_BYTES_MAX, FILTER_RECIPIENTS_MAX};
 use crate::{Action, Content, Envelope, Ground};
 
@@ -37,7 +37,7 @@ struct Symbol {
     score: f64,
 }
 
-pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<Said> {
+pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<FilterResponse> {
     let sender = match &envelope.sender {
         ReversePath::Null => "<>".to_owned(),
         ReversePath::Mailbox(mailbox) => format!("<{mailbox}>"),
@@ -63,7 +63,7 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
     });
     let (status, answer) = send(host, request, content).await?;
     let said = said(&answer).filter(|_| status == StatusCode::OK);
-    said.ok_or_else(|| nonsense(&format!("{} {answer}", status.as_u16())))
+    said.ok_or_else(|| protocol_error(&format!("{} {answer}", status.as_u16())))
 }
 
 pub(super) async fn learn(
@@ -83,12 +83,14 @@ pub(super) async fn learn(
     let is_done = status.is_success() || answer.contains("has been already learned");
     is_done
         .then_some(())
-        .ok_or_else(|| nonsense(&format!("{} {answer}", status.as_u16())))
+        .ok_or_else(|| protocol_error(&format!("{} {answer}", status.as_u16())))
 }
 
 pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
     let (_, answer) = send(host, Request::get("/ping"), &Content::of(Bytes::new())).await?;
-    (answer.trim() == "pong").then_some(()).ok_or_else(|| nonsense(&answer))
+    (answer.trim() == "pong")
+        .then_some(())
+        .ok_or_else(|| protocol_error(&answer))
 }
 
 async fn send(host: &FilterHost, request: Builder, content: &Content) -> anyhow::Result<(StatusCode, String)> {
@@ -105,7 +107,7 @@ async fn send(host: &FilterHost, request: Builder, content: &Content) -> anyhow:
     tokio::join!(answer, connection).0
 }
 
-pub(super) fn said(answer: &str) -> Option<Said> {
+pub(super) fn said(answer: &str) -> Option<FilterResponse> {
     let report: Report = serde_json::from_str(answer).ok()?;
     let mut words = format!("score {:.1}", report.score);
     let action = match report.action.as_str() {
@@ -128,7 +130,7 @@ pub(super) fn said(answer: &str) -> Option<Said> {
     let symbols = symbols
         .iter()
         .map(|(name, symbol)| format!(" {name}({:.1})", symbol.score));
-    Some(Said::Opinion(Opinion {
+    Some(FilterResponse::Opinion(Opinion {
         action,
         ground: if is_virus { Ground::Virus } else { Ground::Spam },
         words: words + &String::from_iter(symbols),

@@ -3,8 +3,8 @@
 use cluster_config::FilterHost;
 use futures::StreamExt;
 
-use super::link::{exchange, nonsense, piece};
-use super::{Opinion, Said};
+use super::link::{exchange, piece, protocol_error};
+use super::{FilterResponse, Opinion};
 use crate::{Action, Content, Envelope, Ground};
 
 /// The protocol has no envelope. spamd reads sender and client from our trace fields.
@@ -13,21 +13,21 @@ pub(super) async fn scan(
     envelope: &Envelope,
     content: &Content,
     refuse_score: Option<u32>,
-) -> anyhow::Result<Said> {
+) -> anyhow::Result<FilterResponse> {
     let answer = send(host, "SYMBOLS SPAMC/1.5\r\n", &envelope.trace_fields(), content).await?;
-    said(&answer, refuse_score).ok_or_else(|| nonsense(&answer))
+    said(&answer, refuse_score).ok_or_else(|| protocol_error(&answer))
 }
 
 pub(super) async fn learn(host: &FilterHost, content: &Content, is_spam: bool) -> anyhow::Result<()> {
     let class = if is_spam { "spam" } else { "ham" };
     let head = format!("TELL SPAMC/1.5\r\nMessage-class: {class}\r\nSet: local\r\n");
     let answer = send(host, &head, "", content).await?;
-    after_success(&answer).map(drop).ok_or_else(|| nonsense(&answer))
+    after_success(&answer).map(drop).ok_or_else(|| protocol_error(&answer))
 }
 
 pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
     let answer = exchange(host, piece("PING SPAMC/1.5\r\n\r\n")).await?;
-    after_success(&answer).map(drop).ok_or_else(|| nonsense(&answer))
+    after_success(&answer).map(drop).ok_or_else(|| protocol_error(&answer))
 }
 
 async fn send(host: &FilterHost, head: &str, trace: &str, content: &Content) -> anyhow::Result<String> {
@@ -42,7 +42,7 @@ fn after_success(answer: &str) -> Option<&str> {
     (status.split(' ').nth(1)? == "0").then_some(rest)
 }
 
-pub(super) fn said(answer: &str, refuse_score: Option<u32>) -> Option<Said> {
+pub(super) fn said(answer: &str, refuse_score: Option<u32>) -> Option<FilterResponse> {
     let (fields, rules) = after_success(answer)?.split_once("\r\n\r\n")?;
     // Spam: True ; 15.0 / 5.0
     let line = fields.lines().find_map(|line| line.strip_prefix("Spam: "))?;
@@ -57,7 +57,7 @@ pub(super) fn said(answer: &str, refuse_score: Option<u32>) -> Option<Said> {
         _ => return None,
     };
     let words = format!("score {score:.1} of {required:.1} {}", rules.replace(',', " "));
-    Some(Said::Opinion(Opinion {
+    Some(FilterResponse::Opinion(Opinion {
         action,
         ground: Ground::Spam,
         words: words.trim_end().to_owned(),

@@ -11,9 +11,9 @@ use super::testing::{FakeSpamd, Mood, inbound_with};
 use super::*;
 use crate::Recipient;
 
-fn told(said: Option<Said>) -> String {
+fn told(said: Option<FilterResponse>) -> String {
     match said {
-        Some(Said::Opinion(Opinion { action, ground, words })) => format!("{action:?} {ground:?}: {words}"),
+        Some(FilterResponse::Opinion(Opinion { action, ground, words })) => format!("{action:?} {ground:?}: {words}"),
         other => format!("{other:?}"),
     }
 }

@@ -145,12 +145,12 @@ impl Move {
 }
 
 /// The worker that trains the filters, one message at a time.
-pub struct Teacher(pub Screening, pub Directory);
+pub struct FilterTrainer(pub Screening, pub Directory);
 
 /// How many messages each account has trained with recently.
 type Given = HashMap<AccountId, usize>;
 
-impl Worker for Teacher {
+impl Worker for FilterTrainer {
     const NAME: &'static str = "learning";
 
     async fn work(&self) {
@@ -165,7 +165,7 @@ impl Worker for Teacher {
     }
 }
 
-impl Teacher {
+impl FilterTrainer {
     /// Works off what is due by `now`.
     pub async fn round(&self, now: Instant, given: &mut Given) {
         while let Some(moved) = self.0.0.moves.pop(now) {

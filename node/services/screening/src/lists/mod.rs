@@ -34,7 +34,7 @@ pub use self::pattern::Pattern;
 pub use self::rules::RuleFollower;
 use self::rules::{Rules, Tables};
 use self::subscribed::Subscribed;
-use self::table::{Table, Traits};
+use self::table::{MatchInput, Table};
 use super::senders::Identity;
 use super::{Action, Envelope, Finding, Ground, Scope};
 use crate::Screening;
@@ -183,8 +183,8 @@ fn finding(action: Action, reason: String, scope: Scope) -> Finding {
     }
 }
 
-fn traits(envelope: &Envelope, header: &[u8], names: &[&str], identity: Option<&Identity>) -> Traits {
-    let mut traits = Traits::default();
+fn traits(envelope: &Envelope, header: &[u8], names: &[&str], identity: Option<&Identity>) -> MatchInput {
+    let mut traits = MatchInput::default();
     if let ReversePath::Mailbox(sender) = &envelope.sender
         && let Some(sender) = sender.address()
     {

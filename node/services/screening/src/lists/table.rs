@@ -34,14 +34,14 @@ pub(super) struct Table {
 
 /// The properties of one message that rules can match.
 #[derive(Default)]
-pub(super) struct Traits {
+pub(super) struct MatchInput {
     /// Every pattern that matches its senders and its client, and whether that is certain.
     senders: Vec<(Pattern, bool)>,
     /// Names and texts, in lower case.
     fields: Vec<(String, String)>,
 }
 
-impl Traits {
+impl MatchInput {
     pub(super) fn add_sender(&mut self, address: &Address, is_confirmed: bool) {
         let without_detail = address.split_detail().map(|(base, _)| base);
         let addresses = without_detail
@@ -101,7 +101,7 @@ impl Table {
     }
 
     /// The rule that decides a message at this time, in milliseconds since 1970.
-    pub(super) fn decide(&self, traits: &Traits, now_ms: u64) -> Option<(&Pattern, RuleEffect)> {
+    pub(super) fn decide(&self, traits: &MatchInput, now_ms: u64) -> Option<(&Pattern, RuleEffect)> {
         let by_sender = traits.senders.iter().filter_map(|(pattern, is_certain)| {
             let found = self.senders.get_key_value(pattern);
             found.filter(|(_, entry)| *is_certain || entry.effect != RuleEffect::Allow)
@@ -121,7 +121,7 @@ mod tests {
 
     /// Rules that begin with `+` allow. All expire at 10.
     fn decided(rules: &str, is_confirmed: bool, now_ms: u64) -> String {
-        let (mut table, mut traits) = (Table::default(), Traits::default());
+        let (mut table, mut traits) = (Table::default(), MatchInput::default());
         for rule in rules.split('|') {
             let effect = if rule.starts_with('+') {
                 RuleEffect::Allow

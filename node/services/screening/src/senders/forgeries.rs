@@ -15,7 +15,7 @@ use super::limits::RESULTS_NAMED_WITHIN_BYTES;
 use super::results::{NAME, statements};
 
 /// A streaming filter that removes forged Authentication-Results fields.
-pub struct Forgeries {
+pub struct ForgedResultsFilter {
     our_name: Domain,
     at: At,
     is_line_start: bool,
@@ -31,7 +31,7 @@ enum At {
     Body,
 }
 
-impl Forgeries {
+impl ForgedResultsFilter {
     pub(super) fn new(our_name: Domain) -> Self {
         Self {
             our_name,

@@ -45,7 +45,7 @@ use tokio_util::task::AbortOnDropHandle;
 pub use self::block_list::BlockListProbe;
 use self::client::Client;
 use self::evidence::Evidence;
-pub use self::forgeries::Forgeries;
+pub use self::forgeries::ForgedResultsFilter;
 use self::health::Health;
 use self::limits::CLIENT_CHECKED_WITHIN;
 use self::lookups::{Dns, Lookups};
@@ -108,8 +108,8 @@ impl Senders {
     }
 
     /// Returns the filter that removes forged results from one message on its way to the store.
-    pub fn forgeries(&self) -> Forgeries {
-        Forgeries::new(self.0.name.clone())
+    pub fn forgeries(&self) -> ForgedResultsFilter {
+        ForgedResultsFilter::new(self.0.name.clone())
     }
 
     /// Begins to check the client, if it is the sender's own host.

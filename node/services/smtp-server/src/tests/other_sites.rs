@@ -4,7 +4,7 @@ use directory::{AddAlias, Allowance, SetAllowance, SetCatchAll, SetForwarding, S
 use dkim::Dkim;
 use mail_model::{AccountId, Domain};
 use mailstore::query::OutboundEntry;
-use mailstore::record::{NoticesTo, Originator};
+use mailstore::record::{DsnTarget, Originator};
 use node_testing::{TestNode, node_that_signs, node_with_way_out};
 
 use super::submission::plain;
@@ -230,7 +230,7 @@ async fn forwarded_mail_gets_a_sender_of_ours_to_which_only_bounces_go_back() {
     let reply = send(&mut client, "<Ann@a.example>", &["<user1@demo.test>"], "Subject: x").await;
     let rows = queued(&node, &reply).await;
     let envelope = &rows[0].message.envelope;
-    assert!(matches!(envelope.notices_to, NoticesTo::Unproven(_)));
+    assert!(matches!(envelope.notices_to, DsnTarget::Unproven(_)));
     assert!(prefix(&rows).starts_with("Delivered-To: user1@demo.test\r\nReceived: from laptop.example"));
     assert_eq!(inbox(&node.services, "user1").await.len(), 1);
     assert_eq!(logged(&node.services, "one@far.example").await.len(), 1);

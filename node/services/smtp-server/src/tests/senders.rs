@@ -1,6 +1,6 @@
 //! How sender checks affect outgoing mail: Junk is not forwarded, and DSNs go only to verified senders.
 
-use mailstore::record::NoticesTo;
+use mailstore::record::DsnTarget;
 use node_testing::{TestNode, node_that_checks_senders};
 
 use super::other_sites::{all_queued, prefix, queued, recipients, send, stranger, with_forwards};
@@ -27,7 +27,7 @@ async fn junk_is_kept_or_refused_and_leaves_only_if_it_would_be_lost() {
     let rows = queued(&node, &reply(&["<user1@demo.test>", "<team@demo.test>"]).await).await;
     assert_eq!(recipients(&rows), ["two@far.example"]);
     assert!(prefix(&rows).contains("X-Spam-Flag: YES\r\n"));
-    assert!(matches!(rows[0].message.envelope.notices_to, NoticesTo::Unproven(_)));
+    assert!(matches!(rows[0].message.envelope.notices_to, DsnTarget::Unproven(_)));
 }
 
 #[tokio::test]
@@ -38,7 +38,7 @@ async fn a_stranger_gets_notices_only_if_the_domain_is_confirmed() {
         let reply = send(&mut client, sender, &["<user1@demo.test>"], "From: a@far.example").await;
         let rows = queued(&node, &reply).await;
         assert_eq!(
-            matches!(rows[0].message.envelope.notices_to, NoticesTo::Known(_)),
+            matches!(rows[0].message.envelope.notices_to, DsnTarget::Known(_)),
             is_known
         );
         assert!(!prefix(&rows).contains("X-Spam-Flag"));

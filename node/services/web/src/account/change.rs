@@ -15,12 +15,12 @@ use replication::ProposeError;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use super::{Action, Desk, Fields, Notice, Page, SignedIn, refusal};
+use super::{AccountPageState, Action, Fields, Notice, Page, SignedIn, refusal};
 use crate::limits::{OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN};
 
 /// An authenticated account owner.
 pub(super) struct Owner {
-    pub(super) desk: Desk,
+    pub(super) desk: AccountPageState,
     pub(super) user: LoggedIn,
     /// As it was before the change.
     pub(super) account: Account,

@@ -8,7 +8,7 @@ const DATE: InternalDate = InternalDate {
     offset_minutes: 0,
 };
 
-const UNKNOWN: Reported<'static> = Reported {
+const UNKNOWN: ReportedRecipient<'static> = ReportedRecipient {
     address: "bob@far.example",
     original: None,
     has_copy: false,
@@ -67,7 +67,7 @@ fn a_failure_says_who_gets_what_not_and_why() {
         returned: None,
         envelope_id: Some("order 17".to_owned()),
     };
-    let gone = Reported {
+    let gone = ReportedRecipient {
         address: "gone@demo.test",
         original: Some("rfc822;Gone@demo.test"),
         words: "the account has been removed",
@@ -181,7 +181,7 @@ fn the_words_of_the_far_side_stay_text() {
         "550 x\r\n\r\n--4f2a\r\nAction: delivered\n\u{1b}[2J\u{202e}ä {}",
         "y".repeat(5_000)
     );
-    let hostile = Reported {
+    let hostile = ReportedRecipient {
         words: &words,
         remote: Some("mx\r\nStatus: 2.0.0"),
         original: Some("rfc822;a\r\nStatus: 2.0.0"),
@@ -201,7 +201,7 @@ fn a_notice_about_addresses_with_utf8_is_ascii() {
     let address = "ann+ä@b.example";
     let notice = Notice {
         to: "jörg@a.example",
-        recipients: &[Reported { address, ..UNKNOWN }],
+        recipients: &[ReportedRecipient { address, ..UNKNOWN }],
         ..NOTICE
     };
     let text = written(notice, "Subject: Grüße\r\nCut: of".as_bytes());
@@ -223,7 +223,7 @@ fn a_notice_about_forwarded_mail_names_the_address_that_the_sender_wrote_to() {
             "<joe@demo.test>, where it did arrive)",
         ),
     ] {
-        let forwarded = Reported {
+        let forwarded = ReportedRecipient {
             original: Some("rfc822;joe@demo.test"),
             has_copy,
             ..UNKNOWN

@@ -2,7 +2,7 @@
 
 use mail_model::{StatusCode, original_address};
 
-use super::{Notice, NoticeAction, Reported};
+use super::{Notice, NoticeAction, ReportedRecipient};
 use crate::limits::NOTICE_WORDS_BYTES_MAX;
 use crate::write::date::rfc5322_date;
 
@@ -52,7 +52,7 @@ pub(super) fn for_people(notice: &Notice<'_>, returns_all: bool) -> String {
         ),
     };
     let mut text = format!("Your message of {}\n{what}\n\n", rfc5322_date(notice.arrived));
-    let reason = |to: &Reported<'_>| (to.status, to.words.to_owned(), to.remote.map(str::to_owned));
+    let reason = |to: &ReportedRecipient<'_>| (to.status, to.words.to_owned(), to.remote.map(str::to_owned));
     for alike in notice.recipients.chunk_by(|one, next| reason(one) == reason(next)) {
         text.extend(alike.iter().map(recipient_lines));
         text.extend(why(&alike[0]).iter().map(|line| format!("    {line}\n")));
@@ -70,12 +70,12 @@ pub(super) fn for_people(notice: &Notice<'_>, returns_all: bool) -> String {
 }
 
 /// The original recipient, if it differs from the final one.
-fn forwarded_from(to: &Reported<'_>) -> Option<String> {
+fn forwarded_from(to: &ReportedRecipient<'_>) -> Option<String> {
     let original = original_address(to.original?)?;
     (!original.eq_ignore_ascii_case(to.address)).then(|| one_line(&original))
 }
 
-fn recipient_lines(to: &Reported<'_>) -> String {
+fn recipient_lines(to: &ReportedRecipient<'_>) -> String {
     let address = one_line(to.address);
     match (forwarded_from(to), to.has_copy) {
         (None, _) => format!("  <{address}>\n"),
@@ -85,7 +85,7 @@ fn recipient_lines(to: &Reported<'_>) -> String {
 }
 
 /// The explanation below a recipient. A local reason is self-explanatory, but a remote reply seldom is.
-fn why(to: &Reported<'_>) -> Vec<String> {
+fn why(to: &ReportedRecipient<'_>) -> Vec<String> {
     let words = one_line(to.words);
     if words.is_empty() {
         return Vec::new();

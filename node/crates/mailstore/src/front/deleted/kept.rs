@@ -20,7 +20,7 @@ pub struct DeletedMail {
     /// The message.
     pub message: DeletedMessage,
     pub(super) deletion: ModSeq,
-    /// Its index in [`Kept::places`].
+    /// Its index in [`RetainedMail::places`].
     pub(super) place: usize,
 }
 
@@ -28,21 +28,21 @@ pub struct DeletedMail {
 pub(super) struct Removal {
     pub(super) deletion: ModSeq,
     pub(super) deleted_ms: u64,
-    /// Its index in [`Kept::places`].
+    /// Its index in [`RetainedMail::places`].
     pub(super) place: usize,
 }
 
 /// All mail that an account retains for undelete, oldest deletion first.
 #[derive(Default)]
-pub(super) struct Kept {
+pub(super) struct RetainedMail {
     pub(super) places: Vec<MailboxPlace>,
     pub(super) removals: BTreeMap<MailboxId, Removal>,
     pub(super) mail: Vec<DeletedMail>,
 }
 
 impl Account {
-    pub(super) async fn kept(&self) -> Result<Kept, StoreError> {
-        let (mut kept, mut places) = (Kept::default(), BTreeMap::new());
+    pub(super) async fn kept(&self) -> Result<RetainedMail, StoreError> {
+        let (mut kept, mut places) = (RetainedMail::default(), BTreeMap::new());
         let (account, mut next, mut freshness) = (self.id(), Some((ModSeq(0), 0)), Freshness::Latest);
         while let Some(from) = next {
             let page = self.ask(freshness, GetDeleted { account, from }).await?;

@@ -24,7 +24,7 @@ use crate::record::{Amount, DeletedName};
 
 /// The progress of a bulk operation on deleted messages.
 #[derive(Debug)]
-pub struct Stepped {
+pub struct StepProgress {
     /// The messages that it has changed.
     pub done: Amount,
     /// The entries that took effect.
@@ -93,7 +93,7 @@ impl Account {
     }
 
     /// Recovers what [`Account::select_deleted`] found. Starts no further step after `until`. Cancel safe.
-    pub async fn undelete(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
+    pub async fn undelete(&self, selection: &DeletedSelection, until: Instant) -> StepProgress {
         let account = self.id();
         let step = |folder: &DeletedFolder, names| Undelete {
             account,
@@ -104,7 +104,7 @@ impl Account {
     }
 
     /// Permanently purges what [`Account::select_to_forget`] found, in steps like [`Account::undelete`].
-    pub async fn forget_deleted(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
+    pub async fn forget_deleted(&self, selection: &DeletedSelection, until: Instant) -> StepProgress {
         let account = self.id();
         let step = |_: &DeletedFolder, names| ForgetDeleted { account, names };
         self.in_steps(selection, until, step).await
@@ -115,7 +115,7 @@ impl Account {
         selection: &DeletedSelection,
         until: Instant,
         step: impl Fn(&DeletedFolder, Vec<DeletedName>) -> C,
-    ) -> Stepped {
+    ) -> StepProgress {
         let (mut done, mut steps) = (Amount::default(), 0);
         let all = async {
             for folder in &selection.folders {
@@ -130,6 +130,6 @@ impl Account {
             Ok(false)
         };
         let has_more = all.await;
-        Stepped { done, steps, has_more }
+        StepProgress { done, steps, has_more }
     }
 }

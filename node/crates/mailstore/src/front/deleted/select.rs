@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{InvalidName, MailboxId, MailboxName, ModSeq, SEPARATOR, SpecialUse};
 
-use super::kept::{Bodies, DeletedMail, Kept};
+use super::kept::{Bodies, DeletedMail, RetainedMail};
 use crate::front::{Account, Freshness, StoreError};
 use crate::query::MailboxList;
 use crate::record::{Amount, DeletedName, MailboxPlace};
@@ -84,7 +84,7 @@ impl DeletedFolder {
 }
 
 /// How a selection treats one [`MailboxPlace`].
-struct Home {
+struct FolderTarget {
     /// The target mailbox.
     name: MailboxName,
     is_selected: bool,
@@ -93,10 +93,10 @@ struct Home {
 }
 
 /// The deleted mail, with the folder information that a selection needs.
-struct Survey {
-    kept: Kept,
+struct SelectionContext {
+    kept: RetainedMail,
     /// One for each of the places.
-    homes: Vec<Home>,
+    homes: Vec<FolderTarget>,
     list: MailboxList,
 }
 
@@ -166,7 +166,7 @@ impl Account {
         })
     }
 
-    async fn survey(&self, filter: &DeletedFilter) -> Result<Survey, StoreError> {
+    async fn survey(&self, filter: &DeletedFilter) -> Result<SelectionContext, StoreError> {
         let kept = self.kept().await?;
         let list = self.list(Freshness::Seen).await?;
         let names = last_names(&list, &kept);
@@ -183,18 +183,22 @@ impl Account {
             let target = target
                 .transpose()
                 .map_err(|_| Rejection::Limit(LimitKind::NameLength))?;
-            homes.push(Home {
+            homes.push(FolderTarget {
                 is_selected: target.is_some(),
                 is_trash: in_trash.is_some(),
                 is_drafts,
                 name: target.unwrap_or(name),
             });
         }
-        Ok(Survey { kept, homes, list })
+        Ok(SelectionContext { kept, homes, list })
     }
 
     /// Returns the deleted messages that match a filter.
-    async fn matching(&self, survey: &Survey, filter: &DeletedFilter) -> Result<Vec<DeletedMail>, StoreError> {
+    async fn matching(
+        &self,
+        survey: &SelectionContext,
+        filter: &DeletedFilter,
+    ) -> Result<Vec<DeletedMail>, StoreError> {
         let is_meant = |mail: &&DeletedMail| survey.homes[mail.place].is_selected && filter.covers(mail.deleted_ms);
         let mut mail: Vec<_> = survey.kept.mail.iter().filter(is_meant).copied().collect();
         let bodies: Vec<_> = mail.iter().map(|mail| mail.message.body).collect();
@@ -237,7 +241,7 @@ impl DeletedFilter {
     }
 }
 
-impl Survey {
+impl SelectionContext {
     /// Groups mail by folder, and adds the deleted folders that match the filter.
     fn by_folder(&self, filter: &DeletedFilter, mut mail: Vec<DeletedMail>) -> Vec<DeletedFolder> {
         let selectable = self.list.mailboxes.iter().filter(|info| !info.no_select);
@@ -267,7 +271,7 @@ impl Survey {
 
 /// Returns the latest names of all mailboxes, including retained deleted ones. Mail expunged before a RENAME and a DELETE thus
 /// goes to the same folder as the rest of that mailbox.
-fn last_names(list: &MailboxList, kept: &Kept) -> BTreeMap<MailboxId, String> {
+fn last_names(list: &MailboxList, kept: &RetainedMail) -> BTreeMap<MailboxId, String> {
     let mut names = BTreeMap::from_iter(list.mailboxes.iter().map(|info| (info.id, info.name.clone())));
     // The ancestors of a deleted mailbox were deleted later, if at all.
     let mut removals = Vec::from_iter(kept.removals.values());

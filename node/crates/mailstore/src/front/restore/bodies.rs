@@ -18,7 +18,7 @@ use crate::state::BodySource;
 
 /// A piece to read, with the index of its message.
 #[derive(Clone, Copy)]
-struct Wanted {
+struct PieceToRead {
     message: usize,
     number: u32,
     place: PiecePlace,
@@ -26,7 +26,7 @@ struct Wanted {
 }
 
 /// Splits the pieces of the chosen messages into read batches.
-fn runs(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<Vec<Wanted>> {
+fn runs(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<Vec<PieceToRead>> {
     let (mut runs, mut run, mut bytes) = (Vec::new(), Vec::new(), 0);
     for (message, details) in messages.iter().enumerate().filter(|(at, _)| is_chosen(*at)) {
         for (number, &piece) in (0..).zip(&details.body.pieces) {
@@ -34,7 +34,7 @@ fn runs(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<Vec<Want
                 1 => PiecePlace::Whole,
                 _ => PiecePlace::Part(number),
             };
-            run.push(Wanted {
+            run.push(PieceToRead {
                 message,
                 number,
                 place,
@@ -109,7 +109,7 @@ impl Account {
     }
 
     /// Reads uncompressed pieces from this account's group; `None` for a missing or corrupt one.
-    async fn read_run(&self, run: &[Wanted]) -> Result<Vec<Option<Bytes>>, StoreError> {
+    async fn read_run(&self, run: &[PieceToRead]) -> Result<Vec<Option<Bytes>>, StoreError> {
         let blobs = run.iter().map(|wanted| wanted.piece.blob).collect();
         let at_once = self.store().client().read_blobs(self.group(), blobs).await;
         let mut reads = Vec::with_capacity(run.len());
@@ -125,7 +125,7 @@ impl Account {
     }
 
     /// Retries a missing piece on its own, because a batch read does not report the cause.
-    async fn or_read_alone(&self, wanted: Wanted, plain: Option<Bytes>) -> Result<Option<Bytes>, StoreError> {
+    async fn or_read_alone(&self, wanted: PieceToRead, plain: Option<Bytes>) -> Result<Option<Bytes>, StoreError> {
         if plain.is_some() {
             return Ok(plain);
         }
@@ -135,7 +135,7 @@ impl Account {
         }
     }
 
-    async fn upload_piece(&self, upload: UploadId, wanted: Wanted, plain: Bytes) -> Result<(), StoreError> {
+    async fn upload_piece(&self, upload: UploadId, wanted: PieceToRead, plain: Bytes) -> Result<(), StoreError> {
         let encoded = piece::encode(&plain, wanted.place).map_err(|error| StoreError::Broken(error.to_string()))?;
         let command = UploadPiece {
             upload,

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{EntryName, MailboxId, MailboxName};
 
-use super::{RestoreSelection, patiently};
+use super::{RestoreSelection, with_retries};
 use crate::front::{Account, Freshness, StoreError};
 use crate::limits::{ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX, RESTORED_PERCENT_MAX};
 use crate::query::ListEntries;
@@ -39,9 +39,9 @@ impl Account {
         selection: &RestoreSelection,
     ) -> Result<RestoredEntries, StoreError> {
         let mut outcome = RestoredEntries::default();
-        let missing = patiently(|| self.missing_entries(past, &selection.targets)).await?;
+        let missing = with_retries(|| self.missing_entries(past, &selection.targets)).await?;
         let mut room = match selection.beside {
-            Some(_) if !missing.is_empty() => Some(patiently(|| self.room_for_restored_entries()).await?),
+            Some(_) if !missing.is_empty() => Some(with_retries(|| self.room_for_restored_entries()).await?),
             _ => None,
         };
         for (from, to, name) in missing {
@@ -50,7 +50,7 @@ impl Account {
             };
             let fits = room.as_mut().is_none_or(|room| take(room, &name, &value));
             let add = || self.set_entry_if_room(to.clone(), name.clone(), value.clone());
-            match if fits { patiently(add).await } else { Ok(false) } {
+            match if fits { with_retries(add).await } else { Ok(false) } {
                 Ok(true) => outcome.done += 1,
                 Ok(false) => outcome.left_out += 1,
                 // The owner has deleted it meanwhile, or it was only a level in the names of folders that are elsewhere now.

@@ -14,7 +14,7 @@ use mail_model::{FlagSet, GroupId, Keyword, Level, MailboxId, SystemFlags, Uid};
 
 pub use self::metadata::RestoredEntries;
 pub use self::select::{RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreSelection};
-pub use self::size::RestoreRoom;
+pub use self::size::RestoreSpace;
 pub use self::unreadable::Unreadable;
 use super::{Account, ErrorClass, Freshness, Mailstore, StoreError};
 use crate::command::{RestoreMailbox, RestoreMessages, RestoredItem};
@@ -66,7 +66,7 @@ impl Account {
         &self,
         past: &Account,
         selection: &RestoreSelection,
-        room: &mut impl RestoreRoom,
+        room: &mut impl RestoreSpace,
         mut progress: impl FnMut(RestoreProgress),
     ) -> Result<(), StoreError> {
         let (mut after, beside) = (selection.after, selection.beside);
@@ -83,7 +83,7 @@ impl Account {
             let restoring = Restoring {
                 past,
                 account: self,
-                to: patiently(|| self.run(make.clone(), None)).await?,
+                to: with_retries(|| self.run(make.clone(), None)).await?,
                 keywords: past.mailbox(folder.id, Freshness::Seen).await?.keywords,
                 without: beside.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
             };
@@ -97,10 +97,10 @@ impl Account {
                     let mut messages = past.next_details(folder.id, &mut left, true).await?;
                     while !messages.is_empty() {
                         let some: Vec<_> = messages.drain(..restoring.fitting(&messages)).collect();
-                        let bytes = patiently(|| self.bytes_to_store(&some)).await?;
+                        let bytes = with_retries(|| self.bytes_to_store(&some)).await?;
                         room.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
                         let step = RestoreStep::random();
-                        let (done, lacking) = patiently(|| restoring.step(&some, after, step)).await?;
+                        let (done, lacking) = with_retries(|| restoring.step(&some, after, step)).await?;
                         after = Some(step);
                         progress(RestoreProgress {
                             folder: at,
@@ -198,7 +198,7 @@ impl Restoring<'_> {
 }
 
 /// Retries an idempotent step, so that a long restore survives a leader change or a broken connection to the backup.
-async fn patiently<T, F: Future<Output = Result<T, StoreError>>>(step: impl Fn() -> F) -> Result<T, StoreError> {
+async fn with_retries<T, F: Future<Output = Result<T, StoreError>>>(step: impl Fn() -> F) -> Result<T, StoreError> {
     for _ in 1..RESTORE_TRIES {
         match step().await {
             Err(error) if matches!(error.class(), ErrorClass::Temporary | ErrorClass::Uncertain) => {

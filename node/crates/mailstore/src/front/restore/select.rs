@@ -363,10 +363,14 @@ fn take(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -
 }
 
 /// A backup folder (`None` if not selected) and the messages that have left it, each with whether it is selected.
-type Open = (Option<RestoreFolder>, Vec<(Instance, bool)>);
+type UnmatchedFolder = (Option<RestoreFolder>, Vec<(Instance, bool)>);
 
 /// Matches messages that have left their folder with copies in other folders. The unmatched selected messages are restored.
-fn settle(open: Vec<Open>, mut copies: Copies, now: &MailboxList) -> (Vec<RestoreFolder>, BTreeMap<String, u64>) {
+fn settle(
+    open: Vec<UnmatchedFolder>,
+    mut copies: Copies,
+    now: &MailboxList,
+) -> (Vec<RestoreFolder>, BTreeMap<String, u64>) {
     for (one, _) in open.iter().flat_map(|(_, left)| left).filter(|(_, is_meant)| !is_meant) {
         take(&mut copies, one.email, |_| true);
     }

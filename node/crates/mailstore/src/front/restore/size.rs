@@ -2,13 +2,13 @@
 
 use mail_model::GroupId;
 
-use super::{RestoreSelection, patiently};
+use super::{RestoreSelection, with_retries};
 use crate::front::{Account, StoreError};
 use crate::limits::{DETAILS_PER_QUERY, RESTORED_ROW_BYTES};
 use crate::query::Details;
 
 /// Decides whether the shelves of a group have space for the next entry of a restore.
-pub trait RestoreRoom: Send {
+pub trait RestoreSpace: Send {
     /// Reserves `bytes` on each of them. The error is a sentence for the administrator, and ends the restore.
     fn reserve(&mut self, group: GroupId, bytes: u64) -> impl Future<Output = Result<(), String>> + Send;
 }
@@ -24,7 +24,7 @@ impl Account {
             for mut left in folder.uids.chunks(DETAILS_PER_QUERY) {
                 while !left.is_empty() {
                     let messages = past.next_details(folder.id, &mut left, true).await?;
-                    bytes += patiently(|| self.bytes_to_store(&messages)).await?;
+                    bytes += with_retries(|| self.bytes_to_store(&messages)).await?;
                 }
             }
         }

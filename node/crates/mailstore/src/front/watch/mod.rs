@@ -18,7 +18,7 @@ use tokio::sync::{Mutex as AsyncMutex, MutexGuard};
 use tokio::time::timeout;
 
 use self::tracker::{Seen, Tracker};
-use super::{Account, AccountFeed, FeedNews, Freshness, StoreError};
+use super::{Account, AccountFeed, FeedNotification, Freshness, StoreError};
 use crate::event::AccountEvent;
 use crate::limits::READ_WITHIN;
 use crate::query::{MailboxInfo, MailboxList};
@@ -158,11 +158,11 @@ impl AccountWatch {
         }
     }
 
-    fn note(&mut self, news: FeedNews) {
+    fn note(&mut self, news: FeedNotification) {
         match news {
-            FeedNews::Anything => self.may_lack_events = true,
-            FeedNews::Changed(event) if event.modseq <= self.through => {}
-            FeedNews::Changed(event) => self.heard = Some(event),
+            FeedNotification::Anything => self.may_lack_events = true,
+            FeedNotification::Changed(event) if event.modseq <= self.through => {}
+            FeedNotification::Changed(event) => self.heard = Some(event),
         }
     }
 

@@ -20,7 +20,7 @@ use mail_model::{EntryName, MailboxId, ModSeq};
 
 use super::{Change, differences};
 use crate::event::AccountEvent;
-use crate::front::{Account, AccountFeed, FeedNews, Freshness, StoreError};
+use crate::front::{Account, AccountFeed, FeedNotification, Freshness, StoreError};
 use crate::query::{ListEntries, MailboxInfo, MailboxList};
 use crate::rejection::Rejection;
 
@@ -120,7 +120,7 @@ impl Tracker {
     pub(super) async fn update(&mut self, wanted: ModSeq, heard: Option<&AccountEvent>) -> Result<(), StoreError> {
         // Missed events show as a gap in the modseqs, or through `wanted`.
         while let Some(news) = self.feed.try_next() {
-            if let FeedNews::Changed(event) = news {
+            if let FeedNotification::Changed(event) = news {
                 self.note(&event);
             }
         }

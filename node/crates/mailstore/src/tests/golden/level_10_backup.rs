@@ -3,8 +3,8 @@
 use directory::limits::{BACKUP_ERROR_BYTES_MAX, BACKUP_PLACE_BYTES_MAX};
 use directory::testing::founding;
 use directory::{
-    BackupBase, BackupNews, BackupPlace, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace,
-    StopBackup,
+    BackupBase, BackupPlace, BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup,
+    SetBackupPlace, StopBackup,
 };
 use mail_model::{EntryId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId};
 
@@ -41,7 +41,7 @@ fn at(number: u64) -> LogPosition {
     LogPosition { entry, time_ms }
 }
 
-fn files(archived: u64, base: Option<u64>) -> BackupNews {
+fn files(archived: u64, base: Option<u64>) -> BackupProgress {
     let base = base.map(|index| BackupBase {
         position: at(index),
         level: Level::BACKUP,
@@ -49,10 +49,10 @@ fn files(archived: u64, base: Option<u64>) -> BackupNews {
         began_ms: 5,
         added_bytes: 6,
     });
-    BackupNews {
+    BackupProgress {
         archived: Some(at(archived)),
         base,
-        ..BackupNews::default()
+        ..BackupProgress::default()
     }
 }
 
@@ -75,7 +75,7 @@ fn backup(log: &mut Recorder) {
     log.unchanged(BeginBackupRun { after_ms });
     log.changed(BeginBackupRun { after_ms: None });
 
-    let report = |node, news: BackupNews| ReportBackup {
+    let report = |node, news: BackupProgress| ReportBackup {
         epoch_ms,
         node: NodeId([node; 16]),
         groups: vec![(GroupId(999), news.clone()), (GroupId(1), news)],
@@ -92,14 +92,14 @@ fn backup(log: &mut Recorder) {
     log.changed(report(1, files(20, Some(10))));
     log.changed(report(2, files(15, Some(9))));
     log.about("a node takes back only what it has said itself");
-    let busy = BackupNews {
+    let busy = BackupProgress {
         running_bytes: Some(8),
         error: Some((4, "€".repeat(BACKUP_ERROR_BYTES_MAX))),
-        ..BackupNews::default()
+        ..BackupProgress::default()
     };
     log.changed(report(1, busy));
-    log.changed(report(2, BackupNews::default()));
-    log.changed(report(1, BackupNews::default()));
+    log.changed(report(2, BackupProgress::default()));
+    log.changed(report(1, BackupProgress::default()));
     log.about("a gap is open until a base from its end on is complete");
     log.unchanged(resume(Some(20), 20));
     log.changed(resume(Some(20), 30));

@@ -15,7 +15,7 @@ use crate::command::{
     SetSubscription, SomeRecipients, Sweep, Verdict,
 };
 use crate::limits::{OUTBOUND_ROW_RECIPIENTS_MAX, STORED_SENDER_MS};
-use crate::record::{Lane, NoticesTo, Originator, OutboundName, StoredSender};
+use crate::record::{DsnTarget, Lane, Originator, OutboundName, StoredSender};
 use crate::testing::{ANN, N1, forwarded, mailbox, name};
 use crate::{Rejection, SenderToken};
 
@@ -88,7 +88,7 @@ fn bounces(log: &mut Recorder) {
         let name = work_off(log, &[Verdict::Failed]);
         let mut bounce = forward(number + 1, &["carl@c.org"]);
         bounce.envelope.sender = ReversePath::Null;
-        (bounce.envelope.originator, bounce.envelope.notices_to) = (Originator::Cluster, NoticesTo::Nobody);
+        (bounce.envelope.originator, bounce.envelope.notices_to) = (Originator::Cluster, DsnTarget::Nobody);
         bounce.bounces = Some(some(name, &[0]));
         log.wait(1);
         log.done_with_blob(bounce);

@@ -15,7 +15,7 @@ use super::recorder::Recorder;
 use super::words::inline;
 use crate::command::{Enqueue, EnqueueFor};
 use crate::limits::PATH_BYTES_MAX;
-use crate::record::AskedNotices;
+use crate::record::RequestedDsn;
 use crate::testing::{ANN, DATE};
 use crate::{DeliveryId, DeliveryKey, Rejection};
 
@@ -26,7 +26,7 @@ pub(super) const SCRIPTS: &[Script] = &[
 
 fn asked_notices(log: &mut Recorder) {
     let enqueue = |bytes| {
-        let mut asked = AskedNotices::default();
+        let mut asked = RequestedDsn::default();
         asked.message.returned = Some(Returned::Full);
         asked.recipient.notify = Some(Notify::default());
         asked.recipient.original = Some("x".repeat(bytes));

@@ -13,7 +13,7 @@ use crate::command::{
     Reach, RecipientResult, RenewClaims, SettleOutbound, Settlement, Sweep, Verdict,
 };
 use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_ROWS_PER_COMMAND, QUEUED_MS};
-use crate::record::{Lane, LastWords, NoticesTo, Originator, OutboundName};
+use crate::record::{DsnTarget, Lane, Originator, OutboundName, RemoteOutcome};
 use crate::testing::{ANN, DATE, N1, N2, mailbox, outgoing};
 use crate::{Allowance, DeliveryId, DeliveryKey, LimitKind, Rejection};
 
@@ -61,7 +61,7 @@ pub(super) fn settle(name: OutboundName, claim: u64, verdicts: &[Verdict]) -> Se
     let result = |(recipient, verdict): (u16, &Verdict)| RecipientResult {
         recipient,
         verdict: *verdict,
-        words: LastWords {
+        words: RemoteOutcome {
             status: StatusCode(4, 7, 1),
             text: "451 4.7.1 later".to_owned(),
             is_reply: true,
@@ -163,11 +163,11 @@ fn allowances(log: &mut Recorder) {
     log.done(change(OutboundChange::Release, name(3, log.now_ms)));
     let mut forwarded = paid(6, 1);
     forwarded.envelope.originator = Originator::Forwarding("team@test.example".to_owned());
-    forwarded.envelope.notices_to = NoticesTo::Unproven(mailbox("carl@c.org"));
+    forwarded.envelope.notices_to = DsnTarget::Unproven(mailbox("carl@c.org"));
     log.done_with_blob(forwarded);
     let mut notice = enqueue(7, &["x@a.org"]);
     notice.envelope.sender = ReversePath::Null;
-    (notice.envelope.originator, notice.envelope.notices_to) = (Originator::Cluster, NoticesTo::Nobody);
+    (notice.envelope.originator, notice.envelope.notices_to) = (Originator::Cluster, DsnTarget::Nobody);
     log.done_with_blob(notice);
     log.wait(QUEUED_MS);
     log.done(Sweep);

@@ -19,7 +19,7 @@ use crate::raft::io_error;
 use crate::raft::level::level_of;
 use crate::raft::machine::{GroupSnapshot, Machine, RaftSnapshot};
 use crate::raft::network::Peer;
-use crate::raft::pace::in_turn;
+use crate::raft::pace::run_throttled;
 use crate::raft::pieces::whole;
 use crate::record::{LogIdRow, StoredMembershipRow, VoteRow, seal_parts};
 use crate::rpc::{self, ReplyRow, RequestRow};
@@ -105,7 +105,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Sends the page of rows that begins at `start`. Returns where the next one begins.
     async fn send_rows(&self, view: &StateView, start: Vec<u8>) -> Result<Option<Vec<u8>>, StreamingError<C>> {
         let (view, continues) = (view.clone(), !start.is_empty());
-        let read = in_turn::<C, _>(self.shelf(), move || {
+        let read = run_throttled::<C, _>(self.shelf(), move || {
             // So that no row reaches a node whose program cannot read it.
             let mark = (!continues).then(|| level_of(&view));
             let page = read_page(&view, start)?;
@@ -190,7 +190,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Removes and reads a prefix of `blobs`: as many as fit in one step, and at least one.
     async fn read_blobs(&self, blobs: &mut VecDeque<LogIndex>) -> Result<Records, StreamingError<C>> {
         let (store, wanted) = (self.machine.store().clone(), blobs.clone());
-        let read = in_turn::<C, _>(self.shelf(), move || {
+        let read = run_throttled::<C, _>(self.shelf(), move || {
             let (mut read, mut bytes) = (Vec::new(), 0);
             for index in wanted {
                 let record = whole(store.shelf().label(), store.blob(index))?;
@@ -222,7 +222,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
         if !is_live.await.map_err(shelf_error)? {
             return Err(storage_error(format!("blob {index} was deleted meanwhile")));
         }
-        self.peer.log().fetch_and_mend(index).await.map_err(storage_error)
+        self.peer.log().fetch_and_repair(index).await.map_err(storage_error)
     }
 
     /// Sends one step to the receiver. A permit limits the concurrent steps from this shelf.

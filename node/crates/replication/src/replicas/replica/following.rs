@@ -12,7 +12,7 @@ use openraft::type_config::TypeConfigExt;
 use super::Replica;
 use crate::api::Token;
 use crate::limits::{APPLY_TOGETHER_MS, LEADER_MISSED_MS};
-use crate::raft::commit_news::Heard;
+use crate::raft::commit_news::CommitTracker;
 use crate::record::Record;
 use crate::types::{GroupTypes, InstantOf, LogId, Vote};
 
@@ -21,7 +21,7 @@ impl<C: GroupTypes> Replica<C> {
         self.heard.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn committed(&self) -> MutexGuard<'_, Heard> {
+    pub(super) fn committed(&self) -> MutexGuard<'_, CommitTracker> {
         self.committed.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -41,7 +41,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Records a commit index that the leader sent to this node, if this replica follows that leader. The entry may arrive later.
-    pub(crate) fn hear_committed(self: &Arc<Self>, committed: LogId) {
+    pub(crate) fn record_committed(self: &Arc<Self>, committed: LogId) {
         let leader = Vote {
             leader_id: committed.leader_id,
             committed: true,
@@ -51,7 +51,7 @@ impl<C: GroupTypes> Replica<C> {
             return;
         }
         let (news, begins) = self.committed().by_reply(leader, committed);
-        self.tell_committed(news);
+        self.notify_committed(news);
         if begins {
             self.pause();
         }
@@ -68,7 +68,7 @@ impl<C: GroupTypes> Replica<C> {
                 if rest.is_none() {
                     return;
                 }
-                replica.tell_committed(rest);
+                replica.notify_committed(rest);
             }
         }));
     }
@@ -81,7 +81,7 @@ impl<C: GroupTypes> Replica<C> {
     /// Passes a commit index to openraft, unless the leader has changed. The new leader's next request then carries it. openraft
     /// treats this as a heartbeat, so a leader that answers requests but reaches no follower could otherwise postpone every
     /// election.
-    fn tell_committed(&self, news: Option<(Vote, LogId)>) {
+    fn notify_committed(&self, news: Option<(Vote, LogId)>) {
         let Some((vote, committed)) = news.filter(|(leader, _)| self.follows(*leader)) else {
             return;
         };
@@ -112,7 +112,7 @@ impl<C: GroupTypes> Replica<C> {
             return true;
         }
         let news = self.committed().want(at_least.0);
-        self.tell_committed(news);
+        self.notify_committed(news);
         let reached = applied.wait_for(|applied| *applied >= at_least);
         C::timeout(within, reached).await.is_ok()
     }

@@ -42,7 +42,7 @@ impl<C: GroupTypes> Replica<C> {
         let store = self.machine().store().clone();
         let shelf = store.shelf().clone();
         let of_call = store.clone();
-        let look = move || Ok((of_call.has_given_up(upto)?, of_call.bounds()?.purged));
+        let look = move || Ok((of_call.has_freed_blobs(upto)?, of_call.bounds()?.purged));
         let Ok((has_some, purged)) = shelf.run_io(look).await else {
             return;
         };

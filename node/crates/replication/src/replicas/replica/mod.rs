@@ -40,7 +40,7 @@ use crate::limits::{
     ADMIT_QUEUED_BYTES_MAX, ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, HEARTBEAT_MS, REPLICATE_ENTRIES_MAX,
     SNAPSHOT_STEP_MS,
 };
-use crate::raft::commit_news::Heard;
+use crate::raft::commit_news::CommitTracker;
 use crate::raft::feed::FeedHub;
 use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::Machine;
@@ -117,7 +117,7 @@ pub(crate) enum Proposed {
 pub(crate) type Roster = Vec<(ReplicaId, ReplicaPlace, Votes)>;
 
 /// The services that a replica needs from its node.
-pub(super) struct Surroundings {
+pub(super) struct ReplicaContext {
     /// The source of missing and damaged blobs.
     pub(super) blobs: Arc<dyn BlobSource>,
     pub(super) transport: Arc<dyn ReplicaTransport>,
@@ -136,12 +136,12 @@ pub(crate) struct Replica<C: GroupTypes> {
     comparing: Mutex<Option<(LogIndex, Roster)>>,
     /// When a leader's message was last accepted.
     heard: Mutex<Option<InstantOf<C>>>,
-    committed: Mutex<Heard>,
+    committed: Mutex<CommitTracker>,
     rest: Mutex<Rest>,
 }
 
 impl<C: GroupTypes> Replica<C> {
-    pub(super) async fn start(one: Starting, around: Surroundings) -> Result<Self, StartError> {
+    pub(super) async fn start(one: Starting, around: ReplicaContext) -> Result<Self, StartError> {
         let Starting { store, place, app } = one;
         let (group, id) = (store.group(), store.id());
         let refused = |cause: String| StartError::Raft {
@@ -307,7 +307,7 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Replaces the local blob with another replica's record, in the background. A shelf that cannot write it fails and reports
     /// that. A blob that is purged concurrently may be left behind, unreferenced.
-    pub(crate) fn mend_blob(&self, index: LogIndex, record: Bytes) {
+    pub(crate) fn repair_blob(&self, index: LogIndex, record: Bytes) {
         let store = self.machine.store().clone();
         let shelf = store.shelf().clone();
         drop(shelf.run_io(move || store.restore_blob(index, record)));

@@ -280,12 +280,12 @@ impl Node {
 }
 
 /// A node with its own runtime, so that it can be killed: its packets stop without a graceful close.
-pub(crate) struct Apart {
+pub(crate) struct KillableNode {
     pub(crate) node: Node,
     runtime: tokio::runtime::Runtime,
 }
 
-impl Apart {
+impl KillableNode {
     /// Tests that start a node again on its port give it an address of their own (127.0.0.x), so that no other test
     /// takes the port meanwhile.
     pub(crate) fn start(ca: &Authority, number: u8, bind: SocketAddr) -> Self {

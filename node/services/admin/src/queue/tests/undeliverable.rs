@@ -7,7 +7,7 @@ use mail_model::{Address, StatusCode};
 use mailstore::DeliveryId;
 use mailstore::command::{ClaimOutbound, RecipientResult, Settlement, SomeRecipients, Verdict};
 use mailstore::front::{Delivery, Freshness, Outgoing};
-use mailstore::record::{Lane, LastWords, LocalCopy, NoticesTo, Originator};
+use mailstore::record::{DsnTarget, Lane, LocalCopy, Originator, RemoteOutcome};
 use mailstore::testing::{DATE, N1, ONE, forwarded, mailbox, message, name, uid};
 use node_base::clock::now_ms;
 use node_testing::node_at_forwarding_level;
@@ -49,7 +49,7 @@ async fn keep_mail(context: &DeliveryContext, number: u64, mut outgoing: Outgoin
     let result = |&recipient: &u16| RecipientResult {
         recipient,
         verdict: Verdict::Failed,
-        words: LastWords {
+        words: RemoteOutcome {
             status: StatusCode(5, 7, 26),
             text: "refused".to_owned(),
             is_reply: false,
@@ -183,7 +183,7 @@ async fn it_is_released_to_another_site_with_a_new_srs_address_and_would_be_kept
             sender.ends_with("=c.org=Carl@demo.test>") && !sender.contains("=old="),
             "{sender}"
         );
-        assert!(matches!(envelope.notices_to, NoticesTo::Unproven(_)));
+        assert!(matches!(envelope.notices_to, DsnTarget::Unproven(_)));
     }
 }
 

@@ -13,7 +13,7 @@ async fn a_queued_delivery_keeps_what_its_sender_has_asked_for() {
         (false, true, false, Some("failed")),
     ] {
         let (world, _) = with_names().await;
-        let mut asked = AskedNotices::default();
+        let mut asked = RequestedDsn::default();
         asked.message.envelope_id = Some("e1".to_owned());
         asked.recipient.notify = Some(Notify {
             success,

@@ -33,7 +33,7 @@ impl Session {
                 "these are too many messages to thread, look for fewer",
             ));
         }
-        let _turn = self.turn_if(found.len() > LIGHT_MESSAGES_MAX).await?;
+        let _turn = self.permit_if(found.len() > LIGHT_MESSAGES_MAX).await?;
         let mut links = Links::default();
         let add = |position, excerpt: &[u8]| excerpt::add(&mut links, position, excerpt);
         self.visit_found(&found, &algorithm, &mut clock, add).await?;

@@ -16,7 +16,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 use crate::courier::connection::connect;
 use crate::courier::limits::POLICY_BYTES_MAX;
-use crate::courier::tls::{Demand, Tls};
+use crate::courier::tls::{Tls, TlsRequirement};
 
 /// The policy at `host`, from the first of its addresses that takes a connection.
 pub(super) async fn fetch(tls: &Tls, host: &str, addresses: &[IpAddr]) -> anyhow::Result<String> {
@@ -24,7 +24,7 @@ pub(super) async fn fetch(tls: &Tls, host: &str, addresses: &[IpAddr]) -> anyhow
     for address in addresses {
         match connect(SocketAddr::new(*address, Listener::Https.standard_port()), None).await {
             Ok(tcp) => {
-                let stream = tls.connect(tcp, host, &Demand::Verified).await;
+                let stream = tls.connect(tcp, host, &TlsRequirement::Verified).await;
                 return get(stream.map_err(anyhow::Error::msg)?, host).await;
             }
             Err(error) => failure = anyhow!(error).context(format!("connect to {address}")),

@@ -23,24 +23,24 @@ use tokio::time::timeout;
 
 pub(super) use self::policy::Policy;
 use super::limits::{POLICIES_KEPT_MAX, POLICY_FETCHES_MAX, POLICY_RETRY_AFTER, POLICY_WITHIN};
-use super::memo::Memo;
+use super::memo::TtlCache;
 use super::routes::{addresses_of, in_turns, is_elsewhere};
 use super::tls::Tls;
 
 const FILE: &str = "mta-sts.json";
 
 /// By domain.
-type Kept = BTreeMap<String, Policy>;
+type PolicyMap = BTreeMap<String, Policy>;
 
 /// The persistent cache of MTA-STS policies.
 pub(super) struct Policies {
     state_dir: PathBuf,
     resolver: Resolver,
     tls: Tls,
-    kept: Mutex<Kept>,
+    kept: Mutex<PolicyMap>,
     is_saved: AtomicBool,
     /// The result of the last fetch for a domain and policy id.
-    fetched: Memo<(Domain, String), Result<Option<Policy>, NoAnswer>>,
+    fetched: TtlCache<(Domain, String), Result<Option<Policy>, NoAnswer>>,
     fetches: Semaphore,
 }
 
@@ -53,7 +53,7 @@ impl Policies {
             if error.kind() != io::ErrorKind::NotFound {
                 tracing::warn!(path = %path.display(), %error, "failed to read the MTA-STS cache, will fetch all policies again");
             }
-            Kept::new()
+            PolicyMap::new()
         });
         Self {
             state_dir,
@@ -61,7 +61,7 @@ impl Policies {
             tls,
             kept: Mutex::new(kept),
             is_saved: true.into(),
-            fetched: Memo::new(),
+            fetched: TtlCache::new(),
             fetches: Semaphore::new(POLICY_FETCHES_MAX),
         }
     }
@@ -152,7 +152,7 @@ impl Policies {
         self.is_saved.store(false, Ordering::Relaxed);
     }
 
-    fn kept(&self) -> MutexGuard<'_, Kept> {
+    fn kept(&self) -> MutexGuard<'_, PolicyMap> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -22,7 +22,7 @@ struct Provider {
     server: Server,
     /// The forms that the endpoint has got.
     asked: Arc<Mutex<Vec<String>>>,
-    courier: Courier,
+    courier: SmtpClient,
 }
 
 impl Provider {

@@ -1,12 +1,12 @@
 //! Results that bear our name are removed, and nothing else.
 
-use super::super::Forgeries;
+use super::super::ForgedResultsFilter;
 use super::super::limits::RESULTS_NAMED_WITHIN_BYTES;
 use super::domain;
 
 fn kept(message: &str) -> String {
     let by_pieces = |piece_bytes| {
-        let mut forgeries = Forgeries::new(domain("mail.here.test"));
+        let mut forgeries = ForgedResultsFilter::new(domain("mail.here.test"));
         let pieces = message.as_bytes().chunks(piece_bytes);
         let mut kept = Vec::from_iter(pieces.flat_map(|piece| forgeries.push(piece).into_owned()));
         kept.extend(forgeries.finish());
