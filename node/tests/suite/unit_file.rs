@@ -8,8 +8,9 @@ use std::process::{Command, Output};
 use std::time::Duration;
 
 use cluster_config::limits::CONNECTIONS_HIGH;
+use membership::limits::STALLED_AFTER;
 use node::boot::Ending;
-use node::limits::{STALLED_AFTER, STOP_WITHIN, descriptors_wanted};
+use node::limits::{STOP_WITHIN, descriptors_wanted};
 
 /// Where the unit puts the programs, in these tests.
 const BINDIR: &str = "/usr/local/bin";

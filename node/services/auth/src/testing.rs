@@ -1,8 +1,5 @@
 //! Test support for authentication: an in-memory directory with one account.
 
-use std::net::{IpAddr, Ipv4Addr};
-use std::sync::atomic::{AtomicU64, Ordering};
-
 use directory::testing::{SystemGroup, address, empty_group};
 use directory::{
     ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, Found, NewNode, NewReplica,
@@ -13,7 +10,7 @@ use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use serde_json::{Value, json};
 
-use super::authenticator::{Authenticator, LoggedIn, LoginError};
+use super::authenticator::Authenticator;
 
 #[cfg(test)]
 pub(super) const HOME: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
