@@ -1,5 +1,8 @@
 //! Test support for authentication: an in-memory directory with one account.
 
+use std::net::{IpAddr, Ipv4Addr};
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use directory::testing::{SystemGroup, address, empty_group};
 use directory::{
     ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, Found, NewNode, NewReplica,
@@ -10,20 +13,17 @@ use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use serde_json::{Value, json};
 
-use super::authenticator::Authenticator;
+use super::authenticator::{Authenticator, LoggedIn, LoginError};
 
-#[cfg(test)]
-pub(super) const HOME: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
-#[cfg(test)]
-pub(super) const TRAIN: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
+pub const HOME: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
+pub const TRAIN: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
 
 pub(super) fn secret(text: &str) -> Secret {
     Secret::new(text.to_owned())
 }
 
 /// A wrong password that nobody has tried yet.
-#[cfg(test)]
-pub(super) fn another_guess() -> Secret {
+pub fn another_guess() -> Secret {
     static NEXT: AtomicU64 = AtomicU64::new(0);
     Secret::new(NEXT.fetch_add(1, Ordering::Relaxed).to_string())
 }
@@ -124,8 +124,7 @@ impl Cluster {
         self.change(SetCredentials { account, credentials }).await;
     }
 
-    #[cfg(test)]
-    pub(super) async fn log_in(&self, name: &str, password: &str) -> Result<LoggedIn, LoginError> {
+    pub async fn log_in(&self, name: &str, password: &str) -> Result<LoggedIn, LoginError> {
         self.authenticator.log_in(name, &secret(password), HOME).await
     }
 }
