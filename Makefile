@@ -85,15 +85,15 @@ install:
 		chmod 755 $(DESTDIR)$(BINDIR)/$$program.new && \
 		mv -f $(DESTDIR)$(BINDIR)/$$program.new $(DESTDIR)$(BINDIR)/$$program || exit 1; \
 	done
-	sed -e 's|@BINDIR@|$(BINDIR)|' -e 's|@DOCDIR@|$(DOCDIR)|' packaging/holdfast-node@.service \
+	sed -e 's|@BINDIR@|$(BINDIR)|' -e 's|@DOCDIR@|$(DOCDIR)|' node/packaging/holdfast-node@.service \
 		>$(DESTDIR)$(SYSTEMDDIR)/holdfast-node@.service
 	chmod 644 $(DESTDIR)$(SYSTEMDDIR)/holdfast-node@.service
-	install -m 644 packaging/holdfast.sysusers.conf $(DESTDIR)$(SYSUSERSDIR)/holdfast.conf
-	install -m 644 packaging/holdfast.tmpfiles.conf $(DESTDIR)$(TMPFILESDIR)/holdfast.conf
+	install -m 644 node/packaging/holdfast.sysusers.conf $(DESTDIR)$(SYSUSERSDIR)/holdfast.conf
+	install -m 644 node/packaging/holdfast.tmpfiles.conf $(DESTDIR)$(TMPFILESDIR)/holdfast.conf
 	install -d $(DESTDIR)$(DATADIR)/holdfast
-	install -m 644 packaging/holdfast.rules.yml packaging/holdfast-dashboard.json packaging/fail2ban-*.conf \
+	install -m 644 node/packaging/holdfast.rules.yml node/packaging/holdfast-dashboard.json node/packaging/fail2ban-*.conf \
 		$(DESTDIR)$(DATADIR)/holdfast
-	install -m 755 $(addprefix packaging/,check_holdfast import-mail) $(DESTDIR)$(DATADIR)/holdfast
+	install -m 755 $(addprefix node/packaging/,check_holdfast import-mail) $(DESTDIR)$(DATADIR)/holdfast
 	for page in LICENSE *.md docs/*.md docs/*/*.md; do \
 		install -D -m 644 $$page $(DESTDIR)$(DOCDIR)/$$page && \
 		sed -i 's|/usr/local/share/holdfast|$(DATADIR)/holdfast|g' $(DESTDIR)$(DOCDIR)/$$page || exit 1; \
@@ -101,7 +101,7 @@ install:
 	install -d $(addprefix $(DESTDIR),$(MANDIR)/man1 $(MANDIR)/man8 $(BASHDIR) $(ZSHDIR) $(FISHDIR))
 	$(BUILT)/holdfast --quiet man --out $(DESTDIR)$(MANDIR)/man1
 	$(BUILT)/holdfast-node --man >$(DESTDIR)$(MANDIR)/man8/holdfast-node.8
-	packaging/commands-page $(BUILT)/holdfast >$(DESTDIR)$(DOCDIR)/docs/admin/commands.md
+	node/packaging/commands-page $(BUILT)/holdfast >$(DESTDIR)$(DOCDIR)/docs/admin/commands.md
 	$(BUILT)/holdfast completion bash >$(DESTDIR)$(BASHDIR)/holdfast
 	$(BUILT)/holdfast completion zsh >$(DESTDIR)$(ZSHDIR)/_holdfast
 	$(BUILT)/holdfast completion fish >$(DESTDIR)$(FISHDIR)/holdfast.fish
@@ -116,7 +116,7 @@ tarball:
 deb:
 	umask 022 && stage=$$(mktemp -d) && trap 'rm -rf "$$stage"' EXIT && \
 	$(MAKE) --no-print-directory install DESTDIR="$$stage/debian/holdfast" PREFIX=/usr ZSHDIR=/usr/share/zsh/vendor-completions && \
-	packaging/deb/build "$$stage" $(DEB)
+	node/packaging/deb/build "$$stage" $(DEB)
 
 demo: build
 	@exec $(CARGO_TARGET_DIR)/debug/holdfast demo
@@ -190,4 +190,4 @@ else
 endif
 
 fuzz: deps
-	fuzz/run $(SECONDS) $(TARGETS)
+	chaos-tests/fuzz/run $(SECONDS) $(TARGETS)

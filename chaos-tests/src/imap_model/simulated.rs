@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use auth::{Access, Authenticator};
 use cluster_config::Networks;
-use directory::testing::{Replica, address, domain};
-use directory::{ActivateAccount, AddAccount, Credential, Directory, NewAccount};
+use cluster_directory::testing::{Replica, address, domain};
+use cluster_directory::{ActivateAccount, AddAccount, Credential, Directory, NewAccount};
 use futures::executor::block_on;
 use futures::future::{AbortHandle, abortable, join};
 use imap_server::ImapContext;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
-use directory::{
+use cluster_directory::{
     AdvanceReplica, ChangeError, DirectoryCommand, DirectoryMachine, DrainShelf, Found, NewNode, NewReplica, NewShelf,
     Read, Rejection, RetireReplicas, Topology,
 };
@@ -52,7 +52,7 @@ pub(super) struct Rows {
 
 impl Rows {
     fn read(system_group: &Arc<MemoryGroups<DirectoryMachine>>) -> Self {
-        let directory = directory::Directory::new(system_group.clone());
+        let directory = cluster_directory::Directory::new(system_group.clone());
         let topology = at_once(directory.topology(Read::Fresh)).expect("it is in memory");
         let topology = topology.expect("it is founded");
         let shelves = topology.shelves.iter().filter(|info| info.id != NOWHERE.1.shelf);
@@ -129,7 +129,7 @@ impl Directory {
         let mut replica = MemoryReplica::new(GroupId::SYSTEM);
         (replica.level, replica.now_ms) = (Level::KNOWN, wall_ms());
         let system_group = Arc::new(MemoryGroups::new([replica]));
-        let directory = directory::Directory::new(system_group.clone());
+        let directory = cluster_directory::Directory::new(system_group.clone());
         at_once(directory.change(founding(places, groups))).expect("the shape is possible");
         let rows = Rows::read(&system_group);
         Self {
@@ -154,7 +154,7 @@ impl Directory {
         self.system_group.replica(GroupId::SYSTEM, |replica| {
             replica.now_ms = wall_ms().max(replica.now_ms + 1);
         });
-        match at_once(directory::Directory::new(self.system_group.clone()).change(command)) {
+        match at_once(cluster_directory::Directory::new(self.system_group.clone()).change(command)) {
             Ok(_) => *lock(&self.rows) = Arc::new(Rows::read(&self.system_group)),
             Err(ChangeError::Rejected(rejection)) => return Err(rejection),
             Err(error) => panic!("a group in memory fails: {error}"),

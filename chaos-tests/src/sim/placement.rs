@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use directory::{ChangeSeats, ReplaceReplica, SteerRebalance};
+use cluster_directory::{ChangeSeats, ReplaceReplica, SteerRebalance};
 use mail_model::GroupId;
 use placement::{
     Assignment, LocalStep, Move, OnShelf, Planner, SeatPlanner, SeatStep, Situation, Stage, Why, group_plan,

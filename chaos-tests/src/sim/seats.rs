@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use directory::SetSeats;
+use cluster_directory::SetSeats;
 use placement::{Assignment, SeatGoal, Stage, voter_count, wanted_members};
 use replication::{ReplicaStatus, simulation};
 

@@ -105,9 +105,9 @@ fn shown(cluster: &Cluster) -> BTreeSet<String> {
 
 #[test]
 fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show() {
-    let mut queries = rule_queries(&read("packaging/holdfast.rules.yml"));
+    let mut queries = rule_queries(&read("node/packaging/holdfast.rules.yml"));
     let dashboard: Value =
-        serde_json::from_str(&read("packaging/holdfast-dashboard.json")).expect("the dashboard is JSON");
+        serde_json::from_str(&read("node/packaging/holdfast-dashboard.json")).expect("the dashboard is JSON");
     dashboard_queries(&dashboard, &mut queries);
     let wanted: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
     assert!(queries.len() > 30 && wanted.len() > 20, "{wanted:?} in {queries:?}");
@@ -136,7 +136,7 @@ fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show()
 
 #[test]
 fn the_guide_has_a_word_on_every_alert() {
-    let rules = read("packaging/holdfast.rules.yml");
+    let rules = read("node/packaging/holdfast.rules.yml");
     let guide = read("docs/admin/monitoring.md");
     assert!(!alerts(&rules).is_empty());
     let untold: Vec<&str> = alerts(&rules)

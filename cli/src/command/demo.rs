@@ -10,7 +10,7 @@ use std::process::ExitCode;
 use std::time::SystemTime;
 
 use anyhow::{Context, bail};
-use archive::place::Address;
+use backup_archive::place::Address;
 use clap::builder::RangedU64ValueParser;
 use cluster_config::demo::Relay;
 use cluster_config::{ClusterConfig, FoundingPlan, NodeConfig};

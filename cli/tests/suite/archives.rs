@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::UNIX_EPOCH;
 
-use archive::place::{Credential, Dir, connect};
-use archive::{Archive, BackupKey, BaseStart, Label, PlaceErrorKind, SegmentName, Writer};
+use backup_archive::place::{Credential, Dir, connect};
+use backup_archive::{Archive, BackupKey, BaseStart, Label, PlaceErrorKind, SegmentName, Writer};
 use cli::found::RecoveryKey;
 use mail_model::{ClusterId, EntryId, GroupId, Level, LevelMark, LogIndex, LogPosition, ReplicaId};
 use nix::sys::signal::{Signal, kill};

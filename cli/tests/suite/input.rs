@@ -232,7 +232,7 @@ fn import_mail_gives_mbsync_the_passwords_of_a_pasted_list() {
     let site = Site::new();
     fs::write(site.path("logins"), pasted("ann@a.b o\"l\\d new one\n\n")).unwrap();
     fs::write(site.path("mbsync"), "#!/bin/sh\ngrep -E '^(User|Pass)' \"$2\"\n").unwrap();
-    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/import-mail");
+    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../node/packaging/import-mail");
     let given = bash(
         &site,
         &format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins"),
@@ -251,7 +251,7 @@ fn import_mail_copies_only_the_folders_of_the_old_server_under_their_own_names()
         [ "$3" = --list ] && exec printf '%s\n' INBOX 'a*/"100%"'
         sed -n '/^Channel folder1/,$p' "$2" | grep -E '^(Far|Near|Group|Channel)'"#;
     fs::write(site.path("mbsync"), mbsync).unwrap();
-    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/import-mail");
+    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../node/packaging/import-mail");
     let script = format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins 2>&1");
     let expected = [
         "Channel folder1",
@@ -275,7 +275,7 @@ fn import_mail_gives_each_folder_state_files_of_its_own() {
         [ "$3" = --list ] && exec printf '%s\n' 'Q1 5%' 'Q1 5_' a/b 'a!b' Work Work.new
         sed -n 's,^SyncState .*/,prefix ,p' "$2""#;
     fs::write(site.path("mbsync"), mbsync).unwrap();
-    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/import-mail");
+    let import = concat!(env!("CARGO_MANIFEST_DIR"), "/../node/packaging/import-mail");
     let script = format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins 2>&1");
     let said = bash(&site, &script);
     let prefixes = Vec::from_iter(said.lines().map(|line| line.strip_prefix("prefix ").unwrap()));

@@ -14,7 +14,7 @@ pub struct GetLabel {
 }
 call!(GetLabel, "backup/label", LabelRow);
 
-/// The fields of `archive::Label`.
+/// The fields of `backup_archive::Label`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LabelRow {
     /// The id of the cluster that writes the archive.

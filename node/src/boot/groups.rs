@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use anyhow::anyhow;
 use cluster_config::{Listener, Role, tls};
-use directory::{Directory, FirstPolicy, Found, NewNode, NewReplica, NewShelf, Read};
+use cluster_directory::{Directory, FirstPolicy, Found, NewNode, NewReplica, NewShelf, Read};
 use mail_model::LevelMark;
 use membership::machines::PeerAddresses;
 use node_base::clock::now_ms;

@@ -27,7 +27,7 @@ use admin::{AdminApi, Held};
 use anyhow::{anyhow, bail};
 use cluster_config::{NodeConfig, certificate_end, tls};
 use delivery::DeliveryContext;
-use directory::{Directory, Subject};
+use cluster_directory::{Directory, Subject};
 use ingress::acme::Acme;
 use ingress::dns::NameServer;
 use ingress::floating::{Floating, Kernel};

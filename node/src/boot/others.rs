@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use directory::Subject;
+use cluster_directory::Subject;
 use mail_model::NodeId;
 use membership::context::NodeContext;
 use node_base::events::EventKind;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use directory::Subject;
+use cluster_directory::Subject;
 use membership::context::NodeContext;
 use net::certificate::ServiceCertificate;
 use node_base::events::EventKind;

@@ -8,7 +8,7 @@ use auth::{Access, Authenticator};
 use backup::Restores;
 use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
-use directory::Directory;
+use cluster_directory::Directory;
 use dkim::Dkim;
 use imap_server::ImapContext;
 use mail_session::SessionContext;

@@ -12,7 +12,7 @@ use backup::{BackupKeeper, BackupScheduler};
 use cluster_config::NodeConfig;
 use delivery::undeliverable::UndeliverableExpiry;
 use delivery::{DeliveryContext, QueueWorker};
-use directory::Directory;
+use cluster_directory::Directory;
 use dkim::{DkimFollower, DkimKeeper};
 use ingress::acme::{CertificateFollower, Orderer};
 use ingress::dns::Publisher;

@@ -1,6 +1,6 @@
 //! App passwords in mail clients.
 
-use directory::{AddAppPassword, Read, RemoveAppPasswords};
+use cluster_directory::{AddAppPassword, Read, RemoveAppPasswords};
 use node_testing::{PASSWORD, TestServices, node_with_scram};
 
 use super::{PROTOCOLS, Protocol, Talk, WRONG, change, record};

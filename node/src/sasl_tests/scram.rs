@@ -8,7 +8,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::Networks;
-use directory::{DisableAccount, EnableAccount, Read, SetCredentials};
+use cluster_directory::{DisableAccount, EnableAccount, Read, SetCredentials};
 use mail_model::Secret;
 use node_testing::transcript::TestTls;
 use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with_scram};

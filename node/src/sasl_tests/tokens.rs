@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use auth::testing::Signer;
 use cluster_config::{KeySource, OauthConfig};
-use directory::DisableAccount;
+use cluster_directory::DisableAccount;
 use node_testing::transcript::TestTls;
 use node_testing::{TestNode, node_with_accounts};
 use serde_json::json;

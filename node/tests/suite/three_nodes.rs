@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use directory::DirectoryMachine;
+use cluster_directory::DirectoryMachine;
 use mail_model::{AccountId, ClusterId, GroupId, InternalDate, Level, MailboxName, NodeId, ReplicaId, ShelfId};
 use mailstore::front::{Account, DeliverRecipient, Delivery, SelectMode};
 use mailstore::{DeliveryId, MailMachine, Mailstore};

@@ -21,15 +21,15 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("shelf", &["mail-model"]),
     ("placement", &["mail-model"]),
     ("replication", &["mail-model", "placement", "shelf"]),
-    ("directory", &["mail-model", "placement", "replication"]),
+    ("cluster-directory", &["mail-model", "placement", "replication"]),
     ("mailstore", &["mail-message", "mail-model", "replication"]),
     ("cluster-config", &["mail-model", "placement"]),
     ("inspect", &["cluster-config", "mail-model", "placement"]),
-    ("archive", &["mail-model"]),
+    ("backup-archive", &["mail-model"]),
     (
         "cli",
         &[
-            "archive",
+            "backup-archive",
             "cluster-config",
             "dns-client",
             "inspect",
@@ -122,7 +122,7 @@ const KEPT: &[(&str, &[&str])] = &[
     ("openraft-rt-sim", &["replication", "chaos-tests"]),
     ("quinn", &["replication"]),
     ("rocksdb", &["shelf"]),
-    ("object_store", &["archive"]),
+    ("object_store", &["backup-archive"]),
     ("mail-parser", &["mail-message"]),
     ("smtp-proto", &["smtp-wire"]),
 ];
@@ -641,7 +641,7 @@ fn bounds_stand_with_the_other_bounds() {
     let mut findings = Vec::new();
     for (path, text) in sources() {
         let is_of_tests = path.contains("tests") || path.ends_with("/testing.rs") || path.ends_with("/transcript.rs");
-        let is_of_product = ["archive/", "cli/", "cluster-config/", "inspect/", "node/"]
+        let is_of_product = ["cli/", "cluster-config/", "node/"]
             .iter()
             .any(|dir| path.starts_with(dir));
         if path.ends_with("limits.rs") || is_of_tests || !is_of_product {

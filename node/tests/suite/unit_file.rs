@@ -18,7 +18,7 @@ const BINDIR: &str = "/usr/local/bin";
 const EXPOSURE_MAX: f64 = 1.9;
 
 fn packaging() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../packaging")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("packaging")
 }
 
 /// The unit as it is installed.

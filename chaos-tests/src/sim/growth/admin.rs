@@ -2,7 +2,7 @@
 //!
 //! It is impatient: it retries a removal until the directory accepts it, and wipes the disks immediately.
 
-use directory::{
+use cluster_directory::{
     AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfTraits,
     SteerRebalance,
 };

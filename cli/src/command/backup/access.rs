@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, bail, ensure};
-use archive::place::{Address, Credential, SshAddress, connect};
-use archive::{Archive, ArchiveError, BackupKey, InvalidBackupKey, Label};
+use backup_archive::place::{Address, Credential, SshAddress, connect};
+use backup_archive::{Archive, ArchiveError, BackupKey, InvalidBackupKey, Label};
 use clap::Args;
 use cluster_config::{ClusterConfig, text};
 

@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use archive::place::Address;
-use archive::{Checked, Fault, Flaw};
+use backup_archive::place::Address;
+use backup_archive::{Checked, Fault, Flaw};
 use clap::Args;
 use cluster_config::admin::Replayed;
 use serde::Serialize;
@@ -86,7 +86,7 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
         let read = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
         progress.say(format!("checking: {} read", output::bytes(read)));
     };
-    let mut checked = runtime.block_on(show_progress(&progress, archive::check(&archive, key.as_ref(), &count)))?;
+    let mut checked = runtime.block_on(show_progress(&progress, backup_archive::check(&archive, key.as_ref(), &count)))?;
     written.compare(&mut checked);
     let mut report = Report::of(&checked, key.is_some());
     if let Some(key) = &key {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use anyhow::Context;
-use archive::place::Address;
+use backup_archive::place::Address;
 use clap::Args;
 use serde_json::json;
 

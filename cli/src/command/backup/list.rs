@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use archive::place::Address;
-use archive::{Archive, ArchiveError, Gap};
+use backup_archive::place::Address;
+use backup_archive::{Archive, ArchiveError, Gap};
 use clap::Args;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::GroupId;

@@ -4,8 +4,8 @@
 
 use std::process::ExitCode;
 
-use archive::place::Address;
-use archive::{Archive, ArchiveError, PlaceErrorKind, Pruned};
+use backup_archive::place::Address;
+use backup_archive::{Archive, ArchiveError, PlaceErrorKind, Pruned};
 use clap::Args;
 use mail_model::{GroupId, LogPosition};
 use serde::Serialize;
@@ -99,7 +99,7 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
             true => Some(oldest_backup(&archive, *group).await?),
             false => None,
         };
-        match archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
+        match backup_archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
             Ok(pruned) => report.add(pruned),
             // A credential may allow deleting but not copying. Backups are deleted first, so they show whether anything was
             // deleted.

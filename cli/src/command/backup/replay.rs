@@ -6,8 +6,8 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, ensure};
-use archive::BackupKey;
-use archive::place::{Address, Credential};
+use backup_archive::BackupKey;
+use backup_archive::place::{Address, Credential};
 use cluster_config::admin::{GetLabel, Password, ReplayOrder, Replayed};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

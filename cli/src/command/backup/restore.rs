@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, anyhow, bail, ensure};
-use archive::place::Address;
-use archive::{KeyId, Label};
+use backup_archive::place::Address;
+use backup_archive::{KeyId, Label};
 use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
 use cluster_config::NodeConfig;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
-use archive::place::Address;
+use backup_archive::place::Address;
 use clap::Args;
 use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup, RunBackup, group_list};
 use serde::Serialize;

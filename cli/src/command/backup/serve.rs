@@ -31,7 +31,7 @@ pub(super) fn run(serve: &Serve) -> anyhow::Result<()> {
         "this command talks to another holdfast, which starts it by SSH: see holdfast backup serve --help"
     );
     let (from, to) = (tokio::io::stdin(), tokio::io::stdout());
-    Ok(go_on(archive::place::serve(
+    Ok(go_on(backup_archive::place::serve(
         &serve.directory,
         serve.append_only,
         from,

@@ -8,8 +8,8 @@ use std::io::{IsTerminal, stderr, stdin};
 use std::path::Path;
 
 use anyhow::{Context, bail, ensure};
-use archive::place::{Address, Credential};
-use archive::{ArchiveError, BackupKey, KeyId};
+use backup_archive::place::{Address, Credential};
+use backup_archive::{ArchiveError, BackupKey, KeyId};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::admin::{

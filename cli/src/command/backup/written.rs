@@ -1,7 +1,7 @@
 //! Compares an archive with what the cluster reports to have written. This detects missing final files that have no receipts.
 
-use archive::place::Address;
-use archive::{Checked, Fault, Flaw};
+use backup_archive::place::Address;
+use backup_archive::{Checked, Fault, Flaw};
 use cluster_config::admin::{BackupGroupRow, GetBackup};
 use mail_model::GroupId;
 use tokio::time::timeout;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use cluster_config::admin::group_list;
 use cluster_config::limits::UNDELETE_DAYS_DEFAULT;
-use directory::{Directory, Policy, Read, Subject, Unavailable};
+use cluster_directory::{Directory, Policy, Read, Subject, Unavailable};
 use inspect::amounts::bytes;
 use mail_model::GroupId;
 use mailstore::Mailstore;
@@ -169,8 +169,8 @@ impl UnreportedDrops {
 mod tests {
     use std::time::Duration;
 
-    use directory::testing::Replica as DirectoryReplica;
-    use directory::{PolicyChange, SetPolicy};
+    use cluster_directory::testing::Replica as DirectoryReplica;
+    use cluster_directory::{PolicyChange, SetPolicy};
     use mail_model::Level;
     use mailstore::Account;
     use mailstore::front::DeletedFilter;

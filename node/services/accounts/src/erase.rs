@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use directory::{BeginErasure, ChangeError, Directory, EndErasure, Read, RemovedSummary, Unavailable};
+use cluster_directory::{BeginErasure, ChangeError, Directory, EndErasure, Read, RemovedSummary, Unavailable};
 use mail_model::GroupId;
 use mailstore::limits::{SWEEP_EVERY, SWEEPS_PER_TURN};
 use mailstore::{Mailstore, StoreError};
@@ -119,8 +119,8 @@ impl Eraser {
 
 #[cfg(test)]
 mod tests {
-    use directory::testing::{Replica as DirectoryReplica, SystemGroup, credential};
-    use directory::{RemoveAccount, RestoreAccount};
+    use cluster_directory::testing::{Replica as DirectoryReplica, SystemGroup, credential};
+    use cluster_directory::{RemoveAccount, RestoreAccount};
     use mail_model::{FlagSet, Uid};
     use mailstore::Account;
     use mailstore::front::{Freshness, NewMessage};

@@ -9,7 +9,7 @@ mod erase;
 pub mod limits;
 
 use auth::{Authenticator, MakeError};
-use directory::{ActivateAccount, AddAccount, ChangeError, Directory, NewAccount, Read, Unavailable};
+use cluster_directory::{ActivateAccount, AddAccount, ChangeError, Directory, NewAccount, Read, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 use mailstore::{Mailstore, StoreError};
 

@@ -4,7 +4,7 @@ use cluster_config::admin::{
     AccountMade, AccountRow, AddAccount, AddAddress, Done, ListAccounts, Page, RemoveAccount, RemoveAddress,
     SetAccountEnabled, SetPassword, SetQuota,
 };
-use directory::{
+use cluster_directory::{
     Account, AccountSummary, AddAddress as AddToAccount, DisableAccount, EnableAccount, Read,
     RemoveAccount as RemoveFromDirectory, RemoveAddress as RemoveFromAccount, SetCredentials,
     SetQuota as SetQuotaInDirectory,

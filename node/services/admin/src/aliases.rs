@@ -2,7 +2,7 @@
 
 use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
 use delivery::is_site;
-use directory::{
+use cluster_directory::{
     AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, SetCatchAll as SetInDirectory, Target,
     Unresolved,
 };

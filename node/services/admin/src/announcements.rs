@@ -1,7 +1,7 @@
 //! Adds, lists and withdraws the announcements on the service page.
 
 use cluster_config::admin::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
-use directory::{Announcement, Read};
+use cluster_directory::{Announcement, Read};
 use mail_model::Level;
 
 use super::Node;
@@ -28,7 +28,7 @@ pub(super) async fn add(node: Node, call: AddAnnouncement) -> Result<u64, Fail> 
 
 pub(super) async fn withdraw(node: Node, WithdrawAnnouncement { number }: WithdrawAnnouncement) -> Result<Done, Fail> {
     ensure_level(&node, Level::ONE_NAME).await?;
-    let command = directory::WithdrawAnnouncement { number };
+    let command = cluster_directory::WithdrawAnnouncement { number };
     node.directory.change(command).await?;
     Ok(Done {})
 }

@@ -1,7 +1,7 @@
 //! Serves the sealed key of the cluster's CA. An administrator with the recovery key uses it to issue certificates.
 
 use cluster_config::admin::{Authority, GetAuthority, NodeIdRow};
-use directory::Read;
+use cluster_directory::Read;
 
 use super::Node;
 use super::failure::Fail;

@@ -3,8 +3,8 @@
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use archive::place::{Address, Credential, connect};
-use archive::{Archive, ArchiveError, Label, Place, SealingKey};
+use backup_archive::place::{Address, Credential, connect};
+use backup_archive::{Archive, ArchiveError, Label, Place, SealingKey};
 use backup::limits::{BACKUP_REACHED_WITHIN, BACKUP_READBACK_TIMEOUT};
 use backup::{Seen, Target, next_run_ms, without_absent_nodes, wrappers};
 use base64::Engine;
@@ -13,7 +13,7 @@ use cluster_config::admin::{
     ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, GetBackup, MakeArchive, Password, ReachArchive,
     RunBackup, ScheduleBackup, SetBackupPlace, StopBackup,
 };
-use directory::{BeginBackupRun, Read};
+use cluster_directory::{BeginBackupRun, Read};
 use mail_model::Level;
 use node_base::clock::now_ms;
 use tokio::task::spawn_blocking;
@@ -27,7 +27,7 @@ use super::policy::ensure_level;
 pub(super) async fn seen(node: &Node) -> Result<Seen, Fail> {
     let (local, directory, now_ms) = (&node.local, &node.directory, now_ms());
     let state = match directory.level(Read::Fresh).await? < Level::BACKUP {
-        true => directory::BackupState::default(),
+        true => cluster_directory::BackupState::default(),
         false => without_absent_nodes(local, directory.backup(Read::Fresh).await?, now_ms),
     };
     let before = node.backup.borrow();
@@ -88,7 +88,7 @@ pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
     let sealed = node.directory.sealed_authority_key(Read::Fresh).await?;
     let label = Label {
         cluster: node.local.plan.cluster,
-        key: archive::KeyId(call.key),
+        key: backup_archive::KeyId(call.key),
         sealed_key: bytes(&call.secret_key)?,
         // A cluster that was bootstrapped without it has only the backup key.
         sealed_authority_key: sealed.unwrap_or_default(),
@@ -117,11 +117,11 @@ pub(super) async fn set_place(node: Node, call: SetBackupPlace) -> Result<u64, F
     }
     let replaces = directory.backup(Read::Fresh).await?.backup.place;
     if replaces.as_ref().map(|old| &old.address) != call.replaces.as_ref() {
-        return Err(Fail::refused(directory::Rejection::BackupChanged));
+        return Err(Fail::refused(cluster_directory::Rejection::BackupChanged));
     }
     let wrappers = wrappers(&node.local, directory, Read::Fresh).await;
     let place = wrappers.and_then(|wrappers| target.wrap(&wrappers));
-    let command = directory::SetBackupPlace {
+    let command = cluster_directory::SetBackupPlace {
         replaces,
         place: place.map_err(Fail::unavailable)?,
         begins_run: true,
@@ -138,7 +138,7 @@ pub(super) async fn run(node: Node, _: RunBackup) -> Result<u64, Fail> {
 
 pub(super) async fn schedule(node: Node, call: ScheduleBackup) -> Result<(), Fail> {
     ensure_level(&node, Level::BACKUP).await?;
-    let command = directory::ScheduleBackup {
+    let command = cluster_directory::ScheduleBackup {
         at_minute: call.at_minute,
         every_days: call.every_days,
         log_every_s: call.log_every_s,
@@ -149,7 +149,7 @@ pub(super) async fn schedule(node: Node, call: ScheduleBackup) -> Result<(), Fai
 
 pub(super) async fn stop(node: Node, _: StopBackup) -> Result<(), Fail> {
     ensure_level(&node, Level::BACKUP).await?;
-    node.directory.change(directory::StopBackup {}).await?;
+    node.directory.change(cluster_directory::StopBackup {}).await?;
     Ok(())
 }
 

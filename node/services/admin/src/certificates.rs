@@ -1,8 +1,8 @@
 //! The certificates that the cluster orders by ACME.
 
 use cluster_config::admin::{CertificateRow, ListCertificates, RenewCertificates};
-use directory::Read;
-use directory::limits::ORDER_NAMES_MAX;
+use cluster_directory::Read;
+use cluster_directory::limits::ORDER_NAMES_MAX;
 use ingress::acme;
 use mail_model::{Domain, Level};
 
@@ -37,7 +37,7 @@ pub(super) async fn renew(node: Node, call: RenewCertificates) -> Result<Vec<Str
         names = config.service.certificate_names();
     }
     for names in names.chunks(ORDER_NAMES_MAX).map(<[Domain]>::to_vec) {
-        directory.change(directory::RenewCertificates { names }).await?;
+        directory.change(cluster_directory::RenewCertificates { names }).await?;
     }
     Ok(names.iter().map(Domain::to_string).collect())
 }

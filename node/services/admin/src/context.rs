@@ -6,7 +6,7 @@ use auth::{Access, Authenticator};
 use backup::{BackupStatus, Restores};
 use cluster_config::admin::NodeSettings;
 use delivery::DeliveryContext;
-use directory::Directory;
+use cluster_directory::Directory;
 use mailstore::Mailstore;
 use membership::context::{NodeContext, ReportFn};
 use tokio::sync::Notify;

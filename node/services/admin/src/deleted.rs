@@ -10,7 +10,7 @@ use cluster_config::admin::{
     StillThereRow, Undelete,
 };
 use cluster_config::limits::DELETED_ROWS_MAX;
-use directory::Read;
+use cluster_directory::Read;
 use inspect::amounts::bytes;
 use mail_model::{Level, MailboxName};
 use mailstore::Account;

@@ -1,7 +1,7 @@
 //! The keys that sign outgoing mail.
 
 use cluster_config::admin::{DkimReport, GetDkim, RotateDkim};
-use directory::Read;
+use cluster_directory::Read;
 use mail_model::Level;
 
 use super::Node;
@@ -25,7 +25,7 @@ pub(super) async fn get(node: Node, _: GetDkim) -> Result<DkimReport, Fail> {
 
 pub(super) async fn rotate(node: Node, call: RotateDkim) -> Result<(), Fail> {
     ensure_level(&node, Level::MAIL_OUT).await?;
-    let command = directory::RotateDkim { revokes: call.revoke };
+    let command = cluster_directory::RotateDkim { revokes: call.revoke };
     node.directory.change(command).await?;
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Domains and domain aliases.
 
 use cluster_config::admin::{AddDomain, DomainRow, Done, ListDomains, Page, RemoveDomain};
-use directory::{
+use cluster_directory::{
     AddDomain as AddToDirectory, AddDomainAlias, DomainKind, Read, RemoveDomain as RemoveFromDirectory,
     RemoveDomainAlias,
 };

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use cluster_config::admin::{DrainNode, DrainShelf, Drained, group_list};
-use directory::{DrainShelf as DrainInDirectory, Topology};
+use cluster_directory::{DrainShelf as DrainInDirectory, Topology};
 use mail_model::{GroupId, Level, ShelfId};
 use membership::context::NodeContext;
 use placement::{Condition, Drain, DrainForecast, Room, Situation, by_group, voter_count};
@@ -54,7 +54,7 @@ pub(super) async fn drain_node(node: Node, call: DrainNode) -> Result<Drained, F
         check(&node.local, &topology, &call.node, &shelves, accept_risk)?;
     }
     node.directory
-        .change(directory::DrainNode {
+        .change(cluster_directory::DrainNode {
             node: entry.id,
             drained,
             accept_risk,

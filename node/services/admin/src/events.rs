@@ -1,7 +1,7 @@
 //! Lists the cluster's journal, which every node has, and the events that this node has not submitted to it yet.
 
 use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents, Page};
-use directory::{Event, Read, Subject};
+use cluster_directory::{Event, Read, Subject};
 use node_base::names::Names;
 
 use super::Node;

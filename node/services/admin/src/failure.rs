@@ -8,7 +8,7 @@ use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use cluster_config::admin::{Failure, FailureKind};
-use directory::{ChangeError, Unavailable};
+use cluster_directory::{ChangeError, Unavailable};
 use mail_model::{Address, Domain};
 use mailstore::StoreError;
 use mailstore::front::ErrorClass;

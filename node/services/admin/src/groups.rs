@@ -1,7 +1,7 @@
 //! Recovers groups that have permanently lost a majority of their replicas.
 
 use cluster_config::admin::{GroupLeft, RecoverGroup};
-use directory::Subject;
+use cluster_directory::Subject;
 use mail_model::{GroupId, ShelfId};
 use membership::context::NodeContext;
 use membership::upkeep::retire_all_but;

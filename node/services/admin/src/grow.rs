@@ -21,7 +21,7 @@ pub(super) async fn check_node(node: Node, call: CheckNewNode) -> Result<Done, F
     checked(&node, call.0).await.map(|_| Done {})
 }
 
-async fn checked(node: &Node, call: AddNode) -> Result<directory::AddNode, Fail> {
+async fn checked(node: &Node, call: AddNode) -> Result<cluster_directory::AddNode, Fail> {
     let topology = inventory::changeable(node).await?;
     let NodeEntry {
         id,
@@ -56,7 +56,7 @@ async fn checked(node: &Node, call: AddNode) -> Result<directory::AddNode, Fail>
             )));
         }
     }
-    let command = directory::AddNode {
+    let command = cluster_directory::AddNode {
         node: id,
         name,
         address: address(reach),
@@ -125,7 +125,7 @@ pub(super) async fn add_shelf(node: Node, call: AddShelf) -> Result<Inventory, F
         )));
     }
     let shelf = added_shelf(ShelfEntry::of(id, dir));
-    let inventory = inventory::change(&node, directory::AddShelf { node: local.id, shelf }).await?;
+    let inventory = inventory::change(&node, cluster_directory::AddShelf { node: local.id, shelf }).await?;
     let unused =
         |why: &dyn std::fmt::Display| Fail::uncertain(format_args!("the shelf is added, and not in use yet: {why}"));
     local.machines.save().await.map_err(|error| unused(&error))?;

@@ -2,7 +2,7 @@
 
 use cluster_config::admin::GetInventory;
 use cluster_config::{Inventory, NodeEntry};
-use directory::{DirectoryCommand, Read, Topology};
+use cluster_directory::{DirectoryCommand, Read, Topology};
 use mail_model::Level;
 use membership::machines::can_change;
 

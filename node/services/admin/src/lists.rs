@@ -1,7 +1,7 @@
 //! The allow and deny lists.
 
 use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
-use directory::{Directory, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable, WhichLists};
+use cluster_directory::{Directory, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable, WhichLists};
 use mail_model::{AccountId, Level};
 use node_base::clock::now_ms;
 use screening::lists::{NotSet, Pattern, set_rule, shown_effect};

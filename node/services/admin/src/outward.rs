@@ -1,7 +1,7 @@
 //! Forwardings and per-account sending limits.
 
 use cluster_config::admin::{Allowance, Done, ListOutward, OutwardRow, SetAllowance, SetForwarding};
-use directory::Read;
+use cluster_directory::Read;
 use mail_model::Level;
 
 use super::Node;
@@ -13,7 +13,7 @@ use super::policy::ensure_level;
 pub(super) async fn forward(node: Node, call: SetForwarding) -> Result<Done, Fail> {
     ensure_level(&node, Level::MAIL_OUT).await?;
     let (account, _) = find(&node, &call.address).await?;
-    let command = directory::SetForwarding {
+    let command = cluster_directory::SetForwarding {
         account,
         targets: read_members(&node, &call.targets).await?,
         keeps_copy: call.keeps_copy,
@@ -28,8 +28,8 @@ pub(super) async fn allow(node: Node, call: SetAllowance) -> Result<Done, Fail> 
     let (account, _) = find(&node, &call.address).await?;
     let allowance = call
         .allowance
-        .map(|Allowance { per_hour, per_day }| directory::Allowance { per_hour, per_day });
-    let command = directory::SetAllowance { account, allowance };
+        .map(|Allowance { per_hour, per_day }| cluster_directory::Allowance { per_hour, per_day });
+    let command = cluster_directory::SetAllowance { account, allowance };
     node.directory.change(command).await?;
     tracing::info!(%account, ?allowance, "allowance set");
     Ok(Done {})
@@ -50,10 +50,10 @@ pub(super) async fn list(node: Node, _: ListOutward) -> Result<Vec<OutwardRow>, 
             }
             let allowance = outward.allowance;
             rows.push(OutwardRow {
-                address: shown(&node, &directory::Target::Account(id)).await?,
+                address: shown(&node, &cluster_directory::Target::Account(id)).await?,
                 forwarded_to,
                 keeps_copy: outward.keeps_copy,
-                allowance: allowance.map(|directory::Allowance { per_hour, per_day }| Allowance { per_hour, per_day }),
+                allowance: allowance.map(|cluster_directory::Allowance { per_hour, per_day }| Allowance { per_hour, per_day }),
             });
         }
     }

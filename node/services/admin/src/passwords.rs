@@ -3,7 +3,7 @@
 use cluster_config::admin::{
     AppPasswordRow, Done, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScram,
 };
-use directory::{AppPassword, Read, RemoveAppPasswords};
+use cluster_directory::{AppPassword, Read, RemoveAppPasswords};
 use mail_model::{AccountId, Level};
 
 use super::Node;

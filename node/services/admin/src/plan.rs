@@ -2,7 +2,7 @@
 //! leader of the system group does.
 
 use cluster_config::admin::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
-use directory::{Read, SteerRebalance, Topology};
+use cluster_directory::{Read, SteerRebalance, Topology};
 use mail_model::Level;
 use membership::context::NodeContext;
 use node_base::clock::now_ms;

@@ -5,7 +5,7 @@ use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, Poli
 use cluster_config::limits::{UNDELETE_DAYS_MAX, UNDELIVERABLE_DAYS_MAX};
 use cluster_config::{Network, Networks};
 use delivery::undeliverable::Retention;
-use directory::{DirectoryCommand, PolicyChange as Change, Read, SetPolicy as SetInDirectory};
+use cluster_directory::{DirectoryCommand, PolicyChange as Change, Read, SetPolicy as SetInDirectory};
 use mail_model::Level;
 use node_base::time_zone::look_up;
 

@@ -1,7 +1,7 @@
 //! Removed accounts: lists those that still have mail, restores them, or erases them early.
 
 use cluster_config::admin::{AccountMade, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
-use directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
+use cluster_directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
 use mail_model::{AccountId, Secret};
 use mailstore::Rejection;
 use mailstore::front::Freshness;

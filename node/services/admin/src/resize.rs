@@ -1,7 +1,7 @@
 //! Sets the number of groups, and of replicas in each.
 
 use cluster_config::admin::{ResizeGroups, SeatGoalRow};
-use directory::{ChangeError, Rejection, SetSeats};
+use cluster_directory::{ChangeError, Rejection, SetSeats};
 use mail_model::GroupId;
 use membership::limits::PLACEMENT_EVERY;
 use placement::{SeatGoal, voter_count};

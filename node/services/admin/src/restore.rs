@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use archive::place::{Address, Credential, connect};
-use archive::{Archive, ArchiveError, Reader};
+use backup_archive::place::{Address, Credential, connect};
+use backup_archive::{Archive, ArchiveError, Reader};
 use backup::{Job, LiveArchive};
 use cluster_config::admin::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
 use cluster_config::limits::RESTORED_DAYS_MAX;

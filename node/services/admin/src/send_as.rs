@@ -2,7 +2,7 @@
 
 use cluster_config::admin::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 use delivery::is_send_as_host;
-use directory::{Read, SendAs, Sending, SetSendAs as SetInDirectory};
+use cluster_directory::{Read, SendAs, Sending, SetSendAs as SetInDirectory};
 use mail_model::{AccountId, Address, Level};
 
 use super::Node;

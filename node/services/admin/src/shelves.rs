@@ -6,7 +6,7 @@ use std::time::Instant;
 use cluster_config::admin::{
     Done, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, Probed, ReplaceShelf, ScrubShelf, ShelfReport, TrustShelf,
 };
-use directory::DrainShelf;
+use cluster_directory::DrainShelf;
 use membership::shelves::{ShelfHandle, explain};
 use membership::upkeep::retire_shelf;
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use cluster_config::admin::{Removal, RemoveNode, RemoveShelf, group_list};
-use directory::{DirectoryCommand, Rejection, Topology};
+use cluster_directory::{DirectoryCommand, Rejection, Topology};
 use placement::{ReplicaPlace, may_retire};
 
 use super::failure::Fail;
@@ -35,7 +35,7 @@ pub(super) async fn remove_node(node: Node, call: RemoveNode) -> Result<Removal,
     }
     loss.accept(
         &node,
-        directory::RemoveNode {
+        cluster_directory::RemoveNode {
             node: id,
             give_up,
             is_refused: call.refuse,
@@ -71,7 +71,7 @@ pub(super) async fn remove_shelf(node: Node, call: RemoveShelf) -> Result<Remova
     if !give_up {
         loss.ensure_none(&drain_first("shelf", &name))?;
     }
-    loss.accept(&node, directory::RemoveShelf { shelf, give_up }).await
+    loss.accept(&node, cluster_directory::RemoveShelf { shelf, give_up }).await
 }
 
 /// `kind` is the command that drains it.

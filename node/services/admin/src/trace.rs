@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use cluster_config::admin::{Trace, TraceReply, TraceRow};
 use delivery::log::limits::NAMES_WITHIN;
 use delivery::log::{DeliveryRecord, LoggedOutcome, Query};
-use directory::Read;
+use cluster_directory::Read;
 use futures::future::join_all;
 use mail_model::{AccountId, MailboxId};
 use mailstore::front::Freshness;

@@ -3,7 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::admin::{FindingRow, Trial, TryMessage, VerdictRow};
-use directory::{Directory, Route, Unresolved};
+use cluster_directory::{Directory, Route, Unresolved};
 use dkim::canonical::fields;
 use mail_message::{Author, Received, authors};
 use mail_model::{Address, Mailbox, ReversePath};

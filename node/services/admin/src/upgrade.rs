@@ -3,7 +3,7 @@
 use cluster_config::admin::{
     AnnouncedRow, Done, GetUpgrade, GroupLevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
 };
-use directory::Read;
+use cluster_directory::Read;
 use mail_model::{Level, LevelMark};
 use node_base::systemd;
 

@@ -18,7 +18,7 @@ use std::net::IpAddr;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use directory::{AccessFeed, AccessUpdate, Account, AccountState, Directory, Read};
+use cluster_directory::{AccessFeed, AccessUpdate, Account, AccountState, Directory, Read};
 use futures::StreamExt;
 use mail_model::AccountId;
 use node_base::worker::Worker;
@@ -231,7 +231,7 @@ impl Drop for Pass {
 mod tests {
     use std::time::Duration;
 
-    use directory::{DisableAccount, EnableAccount, RemoveAccount, SetQuota};
+    use cluster_directory::{DisableAccount, EnableAccount, RemoveAccount, SetQuota};
     use mail_model::GroupId;
     use replication::testing::Fault;
     use tokio::task::JoinHandle;

@@ -6,7 +6,7 @@
 use aws_lc_rs::{constant_time, digest};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use directory::{AppPassword, Credential};
+use cluster_directory::{AppPassword, Credential};
 use mail_model::Secret;
 use rand::RngExt;
 

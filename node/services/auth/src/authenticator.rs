@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use cluster_config::OauthConfig;
-use directory::{Account, AccountState, Credential, Directory, LoginRecord, Read, Unavailable};
+use cluster_directory::{Account, AccountState, Credential, Directory, LoginRecord, Read, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
@@ -534,8 +534,8 @@ fn let_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
 mod tests {
     use std::time::Duration;
 
-    use directory::testing::address;
-    use directory::{DisableAccount, EnableAccount, RemoveAccount, SetCredentials};
+    use cluster_directory::testing::address;
+    use cluster_directory::{DisableAccount, EnableAccount, RemoveAccount, SetCredentials};
     use replication::testing::Fault;
 
     use super::super::limits::{
@@ -706,7 +706,7 @@ mod tests {
     async fn a_newcomer_gets_in_beside_a_guesser_behind_the_same_address() {
         let cluster = Cluster::with_ann("pencil").await;
         let account = cluster.add_unfinished("bob@a.org", "pen").await;
-        cluster.change(directory::ActivateAccount { account }).await;
+        cluster.change(cluster_directory::ActivateAccount { account }).await;
         let until = tokio::time::Instant::now() + Duration::from_secs(600);
         let guessers = futures::future::join_all((0..64).map(|_| guess(&cluster, HOME, until)));
         let newcomer = async {

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a check always costs at least one hash, even if nothing can match.
 
-use directory::Credential;
+use cluster_directory::Credential;
 use mail_model::Secret;
 
 use super::{argon2id, scram};

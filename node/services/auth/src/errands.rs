@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use directory::{Directory, LoginRecord, NoteAppPasswordUse, RenewCredentials};
+use cluster_directory::{Directory, LoginRecord, NoteAppPasswordUse, RenewCredentials};
 use mail_model::{AccountId, Secret};
 use tokio::sync::watch;
 

@@ -8,7 +8,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use directory::Subject;
+use cluster_directory::Subject;
 use mail_model::NodeId;
 use node_base::events::{EventKind, Journal};
 use node_base::worker::Worker;

@@ -3,7 +3,7 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use directory::LoginRecord;
+use cluster_directory::LoginRecord;
 use mail_model::Secret;
 
 use super::scram::{ScramProof, ServerSignature};

@@ -11,7 +11,7 @@ use std::num::NonZeroU32;
 use aws_lc_rs::{constant_time, digest, hmac, pbkdf2};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use directory::Credential;
+use cluster_directory::Credential;
 
 use super::limits::{
     SALT_BYTES, SALT_BYTES_MAX, SCRAM_ITERATIONS, SCRAM_ITERATIONS_ASKED_MAX, SCRAM_ITERATIONS_MAX,

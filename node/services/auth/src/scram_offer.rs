@@ -6,7 +6,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use directory::{AccountState, AccountSummary, Directory, Read, Unavailable};
+use cluster_directory::{AccountState, AccountSummary, Directory, Read, Unavailable};
 use mail_model::{AccountId, Level};
 use node_base::worker::Worker;
 use tokio::time::sleep;

@@ -3,8 +3,8 @@
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use directory::testing::{SystemGroup, address, empty_group};
-use directory::{
+use cluster_directory::testing::{SystemGroup, address, empty_group};
+use cluster_directory::{
     ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, Found, NewNode, NewReplica,
     NewShelf, SetCredentials,
 };

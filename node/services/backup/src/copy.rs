@@ -1,7 +1,7 @@
 //! Copies the history of a group from a replica of this node into an archive.
 
-use archive::limits::SEGMENT_BYTES;
-use archive::{ArchiveError, BaseStart, SegmentName, Writer};
+use backup_archive::limits::SEGMENT_BYTES;
+use backup_archive::{ArchiveError, BaseStart, SegmentName, Writer};
 use mail_model::{GroupId, LogPosition};
 use replication::{Frozen, ShelfError, Tap, TapError};
 

@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use directory::limits::BACKUP_ERROR_BYTES_MAX;
-use directory::{BackupProgress, BackupState, GroupBackup};
+use cluster_directory::limits::BACKUP_ERROR_BYTES_MAX;
+use cluster_directory::{BackupProgress, BackupState, GroupBackup};
 use mail_model::{GroupId, LogIndex, LogPosition, NodeId, ReplicaId};
 use replication::Tap;
 use tokio::time::Instant;

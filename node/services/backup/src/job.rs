@@ -8,8 +8,8 @@
 
 use std::sync::Arc;
 
-use archive::{ArchiveError, Writer};
-use directory::{BackupBase, ChangeError, Directory, GroupBackup, ResumeBackupLog};
+use backup_archive::{ArchiveError, Writer};
+use cluster_directory::{BackupBase, ChangeError, Directory, GroupBackup, ResumeBackupLog};
 use mail_model::{GroupId, LogPosition, ReplicaId};
 use membership::context::NodeContext;
 use node_base::clock::now_ms;

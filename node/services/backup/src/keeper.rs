@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use directory::{BackupPlace, BackupState, Directory, Read, ReportBackup, Subject};
+use cluster_directory::{BackupPlace, BackupState, Directory, Read, ReportBackup, Subject};
 use mail_model::{GroupId, Level};
 use membership::context::NodeContext;
 use node_base::clock::now_ms;

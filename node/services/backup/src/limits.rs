@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use directory::limits::BACKUP_ERROR_BYTES_MAX;
+use cluster_directory::limits::BACKUP_ERROR_BYTES_MAX;
 use replication::limits::PAYLOAD_BYTES_MAX;
 
 /// Interval at which a node checks the backup of its groups. Also the initial backoff after a failure.

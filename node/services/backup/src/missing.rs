@@ -4,10 +4,10 @@
 
 use std::sync::Arc;
 
-use archive::ArchiveError;
+use backup_archive::ArchiveError;
 use bytes::Bytes;
 use cluster_config::restored::Loss;
-use directory::AccountSummary;
+use cluster_directory::AccountSummary;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LogIndex, MailboxId};
 use mailstore::{Mailstore, Rejection};

@@ -9,9 +9,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use archive::{ArchiveError, BaseReader, Gap, Reader, Route, Step};
+use backup_archive::{ArchiveError, BaseReader, Gap, Reader, Route, Step};
 use bytes::Bytes;
-use directory::{AccountState, AccountSummary, Directory, DirectoryMachine, Read, Unavailable};
+use cluster_directory::{AccountState, AccountSummary, Directory, DirectoryMachine, Read, Unavailable};
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use directory::{Backup, GroupBackup, ReportEntries};
+use cluster_directory::{Backup, GroupBackup, ReportEntries};
 use mail_model::{Level, LogIndex, NodeId};
 use replication::timeline_of;
 
@@ -134,7 +134,7 @@ fn takeover_delay(rank: usize) -> Duration {
 
 #[cfg(test)]
 mod tests {
-    use directory::{BackupBase, BackupError, RunningBase};
+    use cluster_directory::{BackupBase, BackupError, RunningBase};
     use mail_model::{EntryId, LogPosition};
     use replication::limits::TERMS_SKIPPED;
 

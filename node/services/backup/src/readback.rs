@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use archive::Writer;
-use directory::{BackupBase, BackupState};
+use backup_archive::Writer;
+use cluster_directory::{BackupBase, BackupState};
 use futures::{FutureExt, StreamExt, stream};
 use mail_model::GroupId;
 use tokio::time::Instant;

@@ -5,10 +5,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
-use archive::place::{Credential, connect};
-use archive::{Archive, Reader};
+use backup_archive::place::{Credential, connect};
+use backup_archive::{Archive, Reader};
 use cluster_config::admin::{ReplayOrder, Replayed};
-use directory::{AccountSummary, Directory};
+use cluster_directory::{AccountSummary, Directory};
 use mail_model::GroupId;
 use mailstore::{Mailstore, Rejection};
 use shelf::SharedPool;

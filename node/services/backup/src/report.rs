@@ -6,7 +6,7 @@ use std::time::Duration;
 use cluster_config::admin::{
     BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupRunningRow, group_list,
 };
-use directory::{BackupState, GroupBackup};
+use cluster_directory::{BackupState, GroupBackup};
 use mail_model::{GroupId, LogPosition};
 use membership::context::NodeContext;
 use metrics::gauge;
@@ -214,7 +214,7 @@ impl Seen {
 
 #[cfg(test)]
 mod tests {
-    use directory::BackupBase;
+    use cluster_directory::BackupBase;
     use mail_model::Level;
 
     use super::*;

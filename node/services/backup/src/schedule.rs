@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use directory::{BackupState, BeginBackupRun, Directory, Read, SetBackupPlace};
+use cluster_directory::{BackupState, BeginBackupRun, Directory, Read, SetBackupPlace};
 use jiff::civil::{Date, Time};
 use jiff::{ToSpan, ZonedDateTime};
 use mail_model::GroupId;
@@ -94,7 +94,7 @@ pub fn next_run_ms(state: &BackupState, latest: &ZonedDateTime) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use directory::BackupPlace;
+    use cluster_directory::BackupPlace;
     use jiff::Timestamp;
     use jiff::tz::TimeZone;
 

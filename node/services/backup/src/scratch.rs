@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow};
-use archive::Reader;
+use backup_archive::Reader;
 use mail_model::GroupId;
 use membership::context::NodeContext;
 use membership::shelves::free_bytes;

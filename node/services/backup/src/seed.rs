@@ -7,12 +7,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail, ensure};
-use archive::Reader;
+use backup_archive::Reader;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use cluster_config::restored::{BackupSource, Restored, RestoredGroup};
-use directory::{ChangeReply, Directory, DirectoryCommand, Event, Found, NoteEvents, Read, Refound, Subject};
+use cluster_directory::{ChangeReply, Directory, DirectoryCommand, Event, Found, NoteEvents, Read, Refound, Subject};
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, Level, LevelMark};
 use mailstore::command::{EnsureAccount, Reopen, Reopened};

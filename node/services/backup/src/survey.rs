@@ -7,12 +7,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
-use archive::Reader;
-use archive::place::{Credential, connect};
+use backup_archive::Reader;
+use backup_archive::place::{Credential, connect};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::restored::{BackupSource, Loss, Restored, RestoredGroup, Survey, SurveyRequest};
-use directory::{Directory, Read, SecretName};
+use cluster_directory::{Directory, Read, SecretName};
 use mail_model::{GroupId, LogPosition, ReplicaId};
 use mailstore::limits::NUMBERS_SKIPPED;
 use membership::keys::inherit;
@@ -96,7 +96,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
             groups,
         },
         losses,
-        first_replica: ReplicaId(topology.cluster.next_replica.0 + u64::from(directory::limits::NUMBERS_SKIPPED)),
+        first_replica: ReplicaId(topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::NUMBERS_SKIPPED)),
     })
 }
 
@@ -106,7 +106,7 @@ pub(super) async fn reader_of(source: &BackupSource) -> anyhow::Result<Reader> {
     let credential = credential.and_then(|bytes| Credential::from_bytes(&bytes));
     let credential = credential.context("the credential for the place is damaged")?;
     let open = async {
-        let archive = archive::Archive::open(connect(&source.place.parse()?, &credential)?).await?;
+        let archive = backup_archive::Archive::open(connect(&source.place.parse()?, &credential)?).await?;
         anyhow::Ok(Reader::new(archive, source.key.parse()?)?)
     };
     open.await

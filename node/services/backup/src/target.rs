@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use anyhow::Context;
-use archive::place::{Address, Credential, connect};
-use archive::{Archive, ArchiveError, Place, SealingKey, Writer};
-use directory::{BackupPlace, Directory, Read, SecretName};
+use backup_archive::place::{Address, Credential, connect};
+use backup_archive::{Archive, ArchiveError, Place, SealingKey, Writer};
+use cluster_directory::{BackupPlace, Directory, Read, SecretName};
 use mail_model::Level;
 use membership::context::NodeContext;
 use membership::keys::Wrappers;

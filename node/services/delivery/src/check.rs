@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use directory::Recipient;
+use cluster_directory::Recipient;
 use futures::stream::{self, StreamExt};
 use mail_model::GroupId;
 use mailstore::Mailstore;

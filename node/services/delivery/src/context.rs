@@ -1,6 +1,6 @@
 //! What a delivery uses to resolve, screen, store and queue a message.
 
-use directory::Directory;
+use cluster_directory::Directory;
 use dkim::Dkim;
 use mailstore::Mailstore;
 use node_base::settings::Settings;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use directory::limits::EXPANSION_RECIPIENTS_MAX;
+use cluster_directory::limits::EXPANSION_RECIPIENTS_MAX;
 use mail_message::limits::TRACE_NAME_BYTES_MAX;
 use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
 use mailstore::limits::{COMMAND_WITHIN, PATH_BYTES_MAX, PREFIX_BYTES_MAX, STORED_SENDER_MS};

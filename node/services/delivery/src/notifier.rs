@@ -8,7 +8,7 @@
 //!
 //! Must not know: the content of a DSN, and when one is due.
 
-use directory::{Directory, Forward, Read, Recipient, Unavailable, Unresolved};
+use cluster_directory::{Directory, Forward, Read, Recipient, Unavailable, Unresolved};
 use dkim::{Dkim, NotReady};
 use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
@@ -144,7 +144,7 @@ impl Notifier {
         Ok(self.store.send_own(group, notice, outgoing).await?)
     }
 
-    async fn readers(&self, route: directory::Route) -> Result<NoticeRecipients, NotifyError> {
+    async fn readers(&self, route: cluster_directory::Route) -> Result<NoticeRecipients, NotifyError> {
         let may_leave = !route.elsewhere.is_empty() && self.may_leave().await?;
         let forwards = route.elsewhere.iter().filter(|_| may_leave);
         let elsewhere = forwards.filter_map(Forward::mailbox);

@@ -10,7 +10,7 @@
 
 use std::collections::BTreeSet;
 
-use directory::Read;
+use cluster_directory::Read;
 use dkim::Signing;
 use mail_message::delivered_to_field;
 use mail_model::{Address, GroupId, InternalDate, Mailbox, ReversePath};
@@ -229,7 +229,7 @@ impl Transaction {
             }
             Some(Relayer::Host(_)) | None => None,
         };
-        let directory::Allowance { per_hour, per_day } = own.unwrap_or(self.context.way_out.allowance());
+        let cluster_directory::Allowance { per_hour, per_day } = own.unwrap_or(self.context.way_out.allowance());
         let named = self
             .elsewhere()
             .filter(|(.., way)| **way == RemoteReason::Named)

@@ -9,7 +9,7 @@
 
 use std::collections::BTreeSet;
 
-use directory::{Forward, Forwarder, Read, Route, Unresolved};
+use cluster_directory::{Forward, Forwarder, Read, Route, Unresolved};
 use mail_model::{Address, ForwardPath, Host, Mailbox, ReversePath};
 use node_base::clock::now_ms;
 
@@ -19,7 +19,7 @@ use super::{Refusal, Transaction, is_site, srs};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Destination {
     /// An account of this cluster.
-    Account(directory::Recipient),
+    Account(cluster_directory::Recipient),
     /// An address at another site.
     Elsewhere(Mailbox, RemoteReason),
 }
@@ -46,7 +46,7 @@ impl RemoteReason {
 }
 
 impl Destination {
-    pub(super) fn account(&self) -> Option<&directory::Recipient> {
+    pub(super) fn account(&self) -> Option<&cluster_directory::Recipient> {
         match self {
             Self::Account(account) => Some(account),
             Self::Elsewhere(..) => None,
@@ -64,7 +64,7 @@ impl Destination {
     /// The accounts that forward the message there.
     pub(super) fn through(&self) -> &[Forwarder] {
         match self {
-            Self::Account(directory::Recipient { through, .. })
+            Self::Account(cluster_directory::Recipient { through, .. })
             | Self::Elsewhere(_, RemoteReason::Forwarded(_, through)) => through,
             Self::Elsewhere(..) => &[],
         }

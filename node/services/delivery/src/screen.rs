@@ -152,10 +152,10 @@ impl AcceptedRecipient {
 }
 
 /// The account that would forward the message there, and whose own list does not want it.
-fn unwilling_forwarder(destination: &Destination, verdict: &Verdict) -> Option<directory::Recipient> {
+fn unwilling_forwarder(destination: &Destination, verdict: &Verdict) -> Option<cluster_directory::Recipient> {
     let mut forwarders = destination.through().iter();
     let forwarder = forwarders.find(|by| Some(by.account) == verdict.unwanted_by)?;
-    Some(directory::Recipient {
+    Some(cluster_directory::Recipient {
         account: forwarder.account,
         group: forwarder.group,
         address: destination.by()?.clone(),

@@ -7,8 +7,8 @@
 use std::net::IpAddr;
 
 use cluster_config::Network;
-use directory::limits::FOREIGN_FROM_BYTES_MAX;
-use directory::{Directory, NoteForeignFrom, Policy, Read, Unavailable};
+use cluster_directory::limits::FOREIGN_FROM_BYTES_MAX;
+use cluster_directory::{Directory, NoteForeignFrom, Policy, Read, Unavailable};
 use mail_message::Author;
 use mail_model::{AccountId, Level, ReversePath};
 use node_base::clock::now_ms;
@@ -114,8 +114,8 @@ fn later(error: Unavailable) -> Refusal {
 
 #[cfg(test)]
 mod tests {
-    use directory::testing::{Replica, address};
-    use directory::{PolicyChange, SetPolicy};
+    use cluster_directory::testing::{Replica, address};
+    use cluster_directory::{PolicyChange, SetPolicy};
     use mail_model::GroupId;
     use replication::testing::Fault;
 

@@ -29,7 +29,7 @@ impl Transaction {
     }
 
     /// Builds all trace headers for one account, as complete lines. `received` is the field of [`Self::received`].
-    pub(super) fn prefix(&self, received: &str, account: &directory::Recipient, verdict: Option<&Verdict>) -> Vec<u8> {
+    pub(super) fn prefix(&self, received: &str, account: &cluster_directory::Recipient, verdict: Option<&Verdict>) -> Vec<u8> {
         let mut prefix = return_path_field(&self.sender);
         prefix.push_str(&delivered_to_field(&delivered_to(account)));
         prefix.extend(verdict.map(|verdict| verdict.fields.as_str()));
@@ -39,7 +39,7 @@ impl Transaction {
 }
 
 /// The address that matched, with what followed its `+`: filters of users go by that.
-fn delivered_to(account: &directory::Recipient) -> Address {
+fn delivered_to(account: &cluster_directory::Recipient) -> Address {
     let with_detail = account.detail.as_ref().and_then(|detail| {
         let local = format!("{}+{detail}", account.address.local());
         Address::of(&local, account.address.domain().clone()).ok()

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use directory::Read;
+use cluster_directory::Read;
 use mail_model::{AccountId, ForwardPath, GroupId, Level, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::DeliveryId;
 use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
@@ -230,7 +230,7 @@ impl Transaction {
     }
 
     /// Those of them who are here.
-    pub(super) fn accounts(&self) -> impl Iterator<Item = (&AcceptedRecipient, &directory::Recipient)> {
+    pub(super) fn accounts(&self) -> impl Iterator<Item = (&AcceptedRecipient, &cluster_directory::Recipient)> {
         self.addressees()
             .filter_map(|(taken, destination)| Some((taken, destination.account()?)))
     }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use cluster_config::{Networks, OutboundConfig};
-use directory::{Allowance, Directory, Read, Unavailable};
+use cluster_directory::{Allowance, Directory, Read, Unavailable};
 use mail_model::{AccountId, Domain, GroupId, Host, Level, Mailbox, NodeId, ReversePath};
 use mailstore::record::StoredSender;
 use net::connection::Peer;

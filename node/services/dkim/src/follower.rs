@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cluster_config::sending::Algorithm;
-use directory::{Directory, DkimDomain, DkimKeys, Read, SecretName};
+use cluster_directory::{Directory, DkimDomain, DkimKeys, Read, SecretName};
 use mail_model::{Domain, GroupId, Level};
 use membership::context::NodeContext;
 use membership::keys::Wrappers;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use cluster_config::sending::Algorithm;
-use directory::{AdvanceDkim, Directory, DkimDomain, DkimPair, DkimStep, Read, Subject};
+use cluster_directory::{AdvanceDkim, Directory, DkimDomain, DkimPair, DkimStep, Read, Subject};
 use futures::future::{join, join_all};
 use mail_model::{Domain, GroupId};
 use membership::contact::limits::CONTACT_LASTS;

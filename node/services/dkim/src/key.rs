@@ -6,7 +6,7 @@ use aws_lc_rs::signature::{Ed25519KeyPair, KeyPair};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::sending::{Algorithm, NO_KEY, selectors};
-use directory::{DkimKey, DkimKeys, DkimPair};
+use cluster_directory::{DkimKey, DkimKeys, DkimPair};
 use mail_auth::common::crypto::{DkimKey as PrivateKey, Ed25519Key, RsaKey, SigningKey};
 use mail_auth::dkim::{Canonicalization, Signature};
 use mail_model::Domain;

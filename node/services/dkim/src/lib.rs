@@ -30,7 +30,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cluster_config::sending::{Algorithm, with_parents};
-use directory::{DkimDomain, DkimKeys};
+use cluster_directory::{DkimDomain, DkimKeys};
 use mail_model::Domain;
 use membership::keys::Wrappers;
 use node_base::clock::now_ms;

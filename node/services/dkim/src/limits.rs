@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use directory::limits::{DKIM_KEPT_MS, DKIM_STEP_BYTES_MAX};
+use cluster_directory::limits::{DKIM_KEPT_MS, DKIM_STEP_BYTES_MAX};
 use mail_model::limits::DOMAIN_BYTES_MAX;
 
 /// A cluster with a zone makes new keys when the present ones are this old.

@@ -3,7 +3,7 @@
 //! Must not know: the network, the clock.
 
 use cluster_config::sending::{Algorithm, Signatures};
-use directory::{DkimDomain, DkimKeys, DkimPair};
+use cluster_directory::{DkimDomain, DkimKeys, DkimPair};
 
 use super::limits::{DKIM_LACK_BYTES_MAX, DKIM_ROTATED_AFTER};
 
@@ -73,8 +73,8 @@ pub(super) fn signing(
 
 #[cfg(test)]
 mod tests {
-    use directory::DkimKey;
-    use directory::limits::DKIM_KEPT_MS;
+    use cluster_directory::DkimKey;
+    use cluster_directory::limits::DKIM_KEPT_MS;
 
     use super::*;
 

@@ -126,7 +126,7 @@ impl Servers for Resolver {
 
 #[cfg(test)]
 mod tests {
-    use directory::testing::domain;
+    use cluster_directory::testing::domain;
     use futures::executor::block_on;
 
     use super::*;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
 use cluster_config::sending::{Algorithm, Signatures};
-use directory::{DkimDomain, DkimKeys, DkimPair};
+use cluster_directory::{DkimDomain, DkimKeys, DkimPair};
 use mail_model::Domain;
 
 use super::{Dkim, KeyState, key};

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use directory::testing::domain;
-use directory::{DkimDomain, DkimKeys, DkimPair};
+use cluster_directory::testing::domain;
+use cluster_directory::{DkimDomain, DkimKeys, DkimPair};
 use membership::keys::Wrappers;
 use tokio::sync::watch;
 

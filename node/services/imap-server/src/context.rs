@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use directory::Directory;
+use cluster_directory::Directory;
 use mail_session::SessionContext;
 use mailstore::Mailstore;
 use net::budget::Budgets;

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use directory::Read;
+use cluster_directory::Read;
 use imap_wire::command::{EntryRequest, GetMetadata, SetMetadata};
 use imap_wire::response::{Code, write_metadata};
 use mail_model::{EntryName, MailboxId, MailboxName, SpecialUse};
@@ -118,7 +118,7 @@ fn wanted<'a>(request: &EntryRequest, known: impl Iterator<Item = &'a EntryName>
 /// `/private/specialuse` of a mailbox, or `/shared/admin` of the server.
 async fn computed_value(
     account: &Account,
-    directory: &directory::Directory,
+    directory: &cluster_directory::Directory,
     mailbox: Option<&MailboxName>,
 ) -> Result<Option<Vec<u8>>, StoreError> {
     if let Some(name) = mailbox {

@@ -18,7 +18,7 @@ use auth::limits::SCRAM_NONCE_BYTES;
 use auth::{LoggedIn, LoginError, counted};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use directory::Read;
+use cluster_directory::Read;
 use line_wire::SaslStep;
 use mail_model::{LoginExchange, LoginStep, SaslError, read_plain};
 

@@ -7,7 +7,7 @@ pub mod limits;
 use std::future::pending;
 use std::sync::Arc;
 
-use directory::{Directory, Read, Topology};
+use cluster_directory::{Directory, Read, Topology};
 use mail_model::GroupId;
 use node_base::replicator::NodeReplicator;
 use replication::{GroupClient, Token};

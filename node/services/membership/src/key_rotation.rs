@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_config::{Inventory, tls};
-use directory::{Directory, Keyring, Read, SecretName, SetNodeKey, SetSecret, Subject};
+use cluster_directory::{Directory, Keyring, Read, SecretName, SetNodeKey, SetSecret, Subject};
 use mail_model::{Level, NodeId};
 use node_base::clock::now_ms;
 use node_base::events::EventKind;

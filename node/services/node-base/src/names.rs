@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 
 use cluster_config::Inventory;
-use directory::RemovedShelf;
+use cluster_directory::RemovedShelf;
 use mail_model::{NodeId, ShelfId};
 
 /// Maps node and shelf ids to names.

@@ -5,7 +5,7 @@
 
 pub mod limits;
 
-use directory::{Directory, Read, Subject};
+use cluster_directory::{Directory, Read, Subject};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use mail_model::{InternalDate, NodeId};
@@ -111,7 +111,7 @@ impl ZoneFollower {
 
 #[cfg(test)]
 mod tests {
-    use directory::testing::empty_group;
+    use cluster_directory::testing::empty_group;
 
     use super::*;
 

@@ -11,7 +11,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use cluster_config::admin::{WorkerRow, WorkerState};
-use directory::Subject;
+use cluster_directory::Subject;
 use futures::FutureExt;
 use mail_model::NodeId;
 use tokio::task::AbortHandle;

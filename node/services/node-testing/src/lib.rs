@@ -10,7 +10,7 @@ use auth::{Access, Authenticator};
 use cluster_config::{DkimConfig, InboundConfig, Networks, OutboundConfig};
 use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
-use directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
+use cluster_directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
 use dkim::Dkim;
 use mail_model::{Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use mail_session::SessionContext;
@@ -129,13 +129,13 @@ pub async fn node_with_accounts(accounts: usize) -> TestNode {
 
 /// The same at the level of the allow and deny lists.
 pub async fn node_with_lists(accounts: usize) -> TestNode {
-    let level = directory::testing::mark(Level::SCREENING.0);
+    let level = cluster_directory::testing::mark(Level::SCREENING.0);
     node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await
 }
 
 /// The same at the level of app passwords. It offers SCRAM.
 pub async fn node_with_scram(accounts: usize) -> TestNode {
-    let level = directory::testing::mark(Level::APP_PASSWORDS.0);
+    let level = cluster_directory::testing::mark(Level::APP_PASSWORDS.0);
     let node = node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await;
     let TestServices { auth, directory, .. } = &*node.services;
     auth.look_for_scram(directory, &mut None).await;
@@ -144,7 +144,7 @@ pub async fn node_with_scram(accounts: usize) -> TestNode {
 
 /// The same with `[inbound]`, at its level.
 pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
-    let level = directory::testing::mark(Level::SCREENING.0);
+    let level = cluster_directory::testing::mark(Level::SCREENING.0);
     node_at(
         level,
         RelayPolicy::default(),
@@ -157,7 +157,7 @@ pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestN
 
 /// The same with `[inbound]` and `[outbound]`. `zone` has all records of the DNS.
 pub async fn node_that_checks_senders(zone: &str, accounts: usize) -> TestNode {
-    let level = directory::testing::mark(Level::SCREENING.0);
+    let level = cluster_directory::testing::mark(Level::SCREENING.0);
     let inbound = Some((InboundConfig::default(), zone));
     node_at(level, way_out(), Dkim::default(), inbound, accounts).await
 }
@@ -170,13 +170,13 @@ pub async fn node_with_way_out(accounts: usize) -> TestNode {
 
 /// The same at the level that keeps undeliverable mail.
 pub async fn node_at_forwarding_level(accounts: usize) -> TestNode {
-    let level = directory::testing::mark(Level::FORWARDING.0);
+    let level = cluster_directory::testing::mark(Level::FORWARDING.0);
     node_at(level, way_out(), Dkim::default(), None, accounts).await
 }
 
 /// The same with DKIM keys.
 pub async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
-    let level = directory::testing::mark(Level::MAIL_OUT.0);
+    let level = cluster_directory::testing::mark(Level::MAIL_OUT.0);
     node_at(level, way_out(), dkim, None, accounts).await
 }
 

@@ -10,7 +10,7 @@ use std::net::{IpAddr, UdpSocket};
 use std::sync::Arc;
 
 use cluster_config::sending::Sender;
-use directory::Subject;
+use cluster_directory::Subject;
 use futures::future::{join, join_all};
 use hickory_proto::rr::{Name, RData, RecordType};
 use membership::context::NodeContext;
@@ -150,7 +150,7 @@ impl Fitness {
 
 #[cfg(test)]
 mod tests {
-    use directory::testing::domain;
+    use cluster_directory::testing::domain;
 
     use super::*;
 

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use delivery::undeliverable::Retention;
 use delivery::{NoticeRecipients, NotifyError};
-use directory::{Read, Unresolved};
+use cluster_directory::{Read, Unresolved};
 use mail_message::{Notice, NoticeAction, ReportedRecipient};
 use mail_model::{InternalDate, StatusCode};
 use mailstore::StoreError;

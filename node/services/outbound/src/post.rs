@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use directory::{Directory, Read, Topology};
+use cluster_directory::{Directory, Read, Topology};
 use mail_model::{GroupId, Host, NodeId};
 use membership::context::NodeContext;
 use replication::{GroupClient, Token};

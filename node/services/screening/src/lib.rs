@@ -32,7 +32,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use cluster_config::InboundConfig;
-use directory::{Directory, Read, Unavailable};
+use cluster_directory::{Directory, Read, Unavailable};
 use futures::future::join;
 use mail_message::{Received, return_path_field};
 use mail_model::{AccountId, Address, Domain, Level, ReversePath};

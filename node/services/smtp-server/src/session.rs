@@ -5,7 +5,7 @@ use std::sync::Arc;
 use auth::LoggedIn;
 use delivery::limits::{ACCOUNTS_MAX, STORED_WITHIN};
 use delivery::{DeliveryContext, Message, OpenDeliveries, Transaction};
-use directory::Read;
+use cluster_directory::Read;
 use mail_session::channel::now;
 use mail_session::login::{auth_policy, tls_of};
 use mail_session::pump::Pump;

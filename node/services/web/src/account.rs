@@ -21,7 +21,7 @@ use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
 use axum::{Extension, Form, Router};
-use directory::{Account, AppPassword, Read};
+use cluster_directory::{Account, AppPassword, Read};
 use mail_model::{Level, SASL_TEXT_BYTES_MAX, Secret};
 use serde::Deserialize;
 

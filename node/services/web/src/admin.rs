@@ -17,7 +17,7 @@ use axum::response::{Html, IntoResponse, Redirect};
 use axum::routing::{get, post};
 use cluster_config::admin::{RuleRow, ShelfState, SubscriptionRow};
 use cluster_config::tls::Pass;
-use directory::{Read, WhichLists};
+use cluster_directory::{Read, WhichLists};
 use futures::{StreamExt, stream};
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, ReplicaState};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use auth::Authenticator;
-use directory::Directory;
+use cluster_directory::Directory;
 use mailstore::Mailstore;
 use net::refusals::Refusals;
 use node_base::settings::Settings;

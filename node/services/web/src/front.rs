@@ -12,7 +12,7 @@ use axum::http::StatusCode;
 use axum::response::Html;
 use cluster_config::ClusterConfig;
 use cluster_config::admin::FilterRow;
-use directory::{Announcement, Event, Read, Unavailable};
+use cluster_directory::{Announcement, Event, Read, Unavailable};
 use futures::{StreamExt, stream};
 use inspect::selftest::{self, Mode, Report, Verdict};
 use mail_model::{Domain, GroupId, Level};

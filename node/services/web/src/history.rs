@@ -8,7 +8,7 @@
 
 use std::collections::BTreeSet;
 
-use directory::{Event, Subject};
+use cluster_directory::{Event, Subject};
 use mail_model::NodeId;
 use node_base::events::EventKind;
 

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use cluster_config::admin::{HeldRow, QueueReason};
 use delivery::DeliveryContext;
-use directory::Subject;
+use cluster_directory::Subject;
 use mail_model::GroupId;
 use mailstore::StoreError;
 use node_base::events::{EventKind, Journal};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster_config::admin::{QueueReason, QueueRow};
 use delivery::undeliverable::Retention;
-use directory::{Directory, Read};
+use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, GroupId, Mailbox, original_address};
 use mailstore::query::{OutboundEntry, UndeliverableEntry};
 use mailstore::record::{DsnTarget, Hold, Originator, OutboundRecipient, RemoteOutcome, UndeliverableTo};

@@ -1,7 +1,7 @@
 //! Distinguishes a point in time that is not archived yet from one after which nothing changed. The files alone cannot show this,
 //! because an idle group writes none.
 
-use directory::BackupState;
+use cluster_directory::BackupState;
 use mail_model::{GroupId, LogPosition};
 use mailstore::limits::READ_WITHIN;
 use node_base::clock::now_ms;

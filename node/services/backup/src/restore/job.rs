@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail, ensure};
-use archive::{ArchiveError, Gap, Reader};
+use backup_archive::{ArchiveError, Gap, Reader};
 use cluster_config::admin::{LackingRow, RestoreOrder, RestoredAccount, RestoredFolder, StillThereRow};
-use directory::{Directory, Read};
+use cluster_directory::{Directory, Read};
 use inspect::amounts::bytes;
 use mail_model::{AccountId, Address, GroupId, Level, LogPosition};
 use mailstore::front::{Freshness, RestoreError, RestoreFilter, RestoreMode, RestoreProgress, RestoreSelection};
@@ -333,7 +333,7 @@ fn describe(selection: &RestoreSelection, as_done: bool, row: &mut RestoredAccou
 }
 
 async fn all_accounts(then: &Directory) -> anyhow::Result<Vec<Source>> {
-    let source = |summary: directory::AccountSummary| {
+    let source = |summary: cluster_directory::AccountSummary| {
         Some(Source {
             address: summary.addresses.into_iter().next()?,
             id: summary.account,
@@ -345,7 +345,7 @@ async fn all_accounts(then: &Directory) -> anyhow::Result<Vec<Source>> {
     Ok(all.into_iter().filter_map(source).collect())
 }
 
-async fn find(directory: &Directory, address: &Address) -> anyhow::Result<Option<(AccountId, directory::Account)>> {
+async fn find(directory: &Directory, address: &Address) -> anyhow::Result<Option<(AccountId, cluster_directory::Account)>> {
     let Some(id) = directory.account_of(address, Read::Fresh).await? else {
         return Ok(None);
     };
@@ -353,7 +353,7 @@ async fn find(directory: &Directory, address: &Address) -> anyhow::Result<Option
 }
 
 /// Looks up an account by id and creation time. In another cluster's archive, the same id is a different account.
-async fn same(directory: &Directory, id: AccountId, created_ms: u64) -> anyhow::Result<Option<directory::Account>> {
+async fn same(directory: &Directory, id: AccountId, created_ms: u64) -> anyhow::Result<Option<cluster_directory::Account>> {
     let account = directory.account(id, Read::Fresh).await?;
     Ok(account.filter(|account| account.created_ms == created_ms))
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use directory::Read;
+use cluster_directory::Read;
 use mail_model::GroupId;
 use mailstore::front::{BatchError, Freshness, GroupQueue, Placed, QueueBatch, QueuedDelivery};
 use mailstore::limits::{QUEUE_RETRY_MS_MAX, QUEUED_MS};

@@ -14,7 +14,7 @@ mod tests;
 use std::collections::BTreeSet;
 
 use attempt::Attempts;
-use directory::Directory;
+use cluster_directory::Directory;
 use futures::StreamExt;
 use mail_model::GroupId;
 use mailstore::front::{GroupQueue, LedQueues, Placed, QueueBatch, QueuedDelivery};

@@ -8,8 +8,8 @@ mod forged;
 use std::time::Duration;
 
 use auth::testing::founding;
-use directory::testing::{address, empty_group};
-use directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, RemoveAccount};
+use cluster_directory::testing::{address, empty_group};
+use cluster_directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, RemoveAccount};
 use mail_model::{AccountId, Domain, GroupId, ReplicaId};
 use mailstore::command::EnqueueFor;
 use mailstore::front::{

@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use cluster_config::admin::UndeliverableMail;
-use directory::{Read, Subject};
+use cluster_directory::{Read, Subject};
 use futures::future::join_all;
 use mail_model::NodeId;
 use mailstore::StoreError;

@@ -5,7 +5,7 @@ mod expiry;
 mod release;
 
 use cluster_config::limits::{UNDELIVERABLE_BYTES_DEFAULT, UNDELIVERABLE_DAYS_DEFAULT};
-use directory::Policy;
+use cluster_directory::Policy;
 use mailstore::StoreError;
 use mailstore::command::SomeRecipients;
 use mailstore::front::OutboundQueue;

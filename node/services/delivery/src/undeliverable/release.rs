@@ -4,7 +4,7 @@
 //! - The message is removed only after all new recipients have it, or have it queued. Repeating a release creates no duplicates.
 //! - If it fails again, it is retained again: no bounce leaves the cluster for it.
 
-use directory::{Read, Route, Unavailable, Unresolved};
+use cluster_directory::{Read, Route, Unavailable, Unresolved};
 use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{Host, Mailbox, RecipientDsn, ReversePath};
 use mailstore::StoreError;
@@ -18,7 +18,7 @@ use crate::{DeliveryContext, is_site};
 
 /// Who gets released mail.
 pub struct Recipients {
-    accounts: Vec<directory::Recipient>,
+    accounts: Vec<cluster_directory::Recipient>,
     elsewhere: Vec<Mailbox>,
 }
 

@@ -1,6 +1,6 @@
 //! Greeting, capabilities, log-in and good-bye.
 
-use directory::{DisableAccount, EnableAccount, SetCredentials};
+use cluster_directory::{DisableAccount, EnableAccount, SetCredentials};
 use mail_model::Secret;
 use node_testing::{PASSWORD, node_with_accounts};
 

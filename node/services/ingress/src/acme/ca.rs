@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::Context;
-use directory::Challenge;
+use cluster_directory::Challenge;
 use instant_acme::{
     Account, AuthorizationStatus, CertificateIdentifier, ChallengeStatus, ChallengeType, Error, ExternalAccountKey,
     Identifier, NewAccount, NewOrder, Order, OrderStatus, Problem,
@@ -227,7 +227,7 @@ fn said(detail: Option<&str>, kind: Option<&str>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use directory::testing::domain;
+    use cluster_directory::testing::domain;
     use serde_json::json;
 
     use super::*;

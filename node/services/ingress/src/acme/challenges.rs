@@ -8,7 +8,7 @@ use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::routing::get;
-use directory::Challenge;
+use cluster_directory::Challenge;
 use mail_model::Domain;
 
 use super::{Acme, AcmeState};

@@ -5,7 +5,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use directory::{Directory, HoldChallenges, Read, SecretName};
+use cluster_directory::{Directory, HoldChallenges, Read, SecretName};
 use mail_model::{GroupId, Level};
 use membership::context::NodeContext;
 use membership::keys::Wrappers;

@@ -12,7 +12,7 @@ use std::{fs, io};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use directory::NameRecord;
+use cluster_directory::NameRecord;
 use mail_model::Domain;
 use membership::keys::{Wrappers, write_private};
 use net::certificate::Identity;
@@ -90,8 +90,8 @@ impl CertificateCache {
 mod tests {
     use std::os::unix::fs::PermissionsExt;
 
-    use directory::Certificate;
-    use directory::testing::domain;
+    use cluster_directory::Certificate;
+    use cluster_directory::testing::domain;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use directory::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
+use cluster_directory::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
 use mail_model::DOMAIN_BYTES_MAX;
 
 /// Interval at which an idle node checks orders and certificates.

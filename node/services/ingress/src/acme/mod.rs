@@ -25,7 +25,7 @@ mod transport;
 
 use std::sync::Arc;
 
-use directory::{CertifiedNames, Orders};
+use cluster_directory::{CertifiedNames, Orders};
 use mail_model::Domain;
 use membership::keys::Wrappers;
 use tokio::sync::watch;

@@ -6,8 +6,8 @@ use std::net::IpAddr;
 
 use cluster_config::ClusterConfig;
 use cluster_config::dns::SETTINGS_HOSTS;
-use directory::limits::ORDER_NAMES_MAX;
-use directory::{Directory, Read, Unavailable};
+use cluster_directory::limits::ORDER_NAMES_MAX;
+use cluster_directory::{Directory, Read, Unavailable};
 use futures::future::join_all;
 use mail_model::Domain;
 use tokio::net::lookup_host;

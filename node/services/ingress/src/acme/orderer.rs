@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use cluster_config::AcmeConfig;
-use directory::{
+use cluster_directory::{
     AcmeAccount, AdvanceOrder, Certificate, ChangeError, Directory, Order, OrderStep, Read, Rejection, Subject,
 };
 use instant_acme::{Account, ExternalAccountKey};

@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use directory::{Certificate, NameRecord, Order, OrderFailure, OrderStep};
+use cluster_directory::{Certificate, NameRecord, Order, OrderFailure, OrderStep};
 use mail_model::{Domain, NodeId};
 use membership::keys::Wrappers;
 
@@ -215,7 +215,7 @@ fn one_line(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use directory::testing::domain;
+    use cluster_directory::testing::domain;
 
     use super::*;
 
@@ -443,7 +443,7 @@ mod tests {
             key: Vec::new(),
             since_ms: 0,
             url: Some(String::new()),
-            challenges: vec![directory::Challenge::Dns { name, answer }],
+            challenges: vec![cluster_directory::Challenge::Dns { name, answer }],
             holders: [1, 2].map(|node| NodeId([node; 16])).into(),
         };
         let waits = |nodes, age| waits_for_nodes(&order, age, (1..=nodes).map(|node| NodeId([node; 16])));

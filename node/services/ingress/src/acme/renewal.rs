@@ -10,7 +10,7 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, ensure};
 use bytes::Bytes;
-use directory::{Certificate, NameRecord};
+use cluster_directory::{Certificate, NameRecord};
 use hyper::HeaderMap;
 use hyper::header::RETRY_AFTER;
 use instant_acme::CertificateIdentifier;
@@ -148,7 +148,7 @@ mod tests {
     use std::cell::RefCell;
     use std::future::ready;
 
-    use directory::testing::domain;
+    use cluster_directory::testing::domain;
     use rcgen::{CertificateParams, KeyIdMethod, KeyPair};
     use serde_json::json;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use cluster_config::admin::{CertificateRow, CertificateState};
-use directory::{NameRecord, Orders};
+use cluster_directory::{NameRecord, Orders};
 use mail_model::{Domain, Level};
 use membership::context::NodeContext;
 use node_base::clock::now_ms;
@@ -86,7 +86,7 @@ fn is_overdue(record: &NameRecord, uptime: Duration, now_ms: u64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use directory::Certificate;
+    use cluster_directory::Certificate;
 
     use super::*;
 

@@ -19,7 +19,7 @@ mod zone;
 
 use std::sync::Arc;
 
-use directory::{Directory, Read, Unavailable};
+use cluster_directory::{Directory, Read, Unavailable};
 use hickory_proto::op::Message;
 use mail_model::{Domain, Level};
 use membership::contact::Contact;

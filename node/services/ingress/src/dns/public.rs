@@ -7,7 +7,7 @@ use anyhow::Context;
 use cluster_config::dns::PublicNode;
 use cluster_config::limits::PUBLIC_ADDRESSES_MAX;
 use cluster_config::{Listener, MailRole, NodeConfig};
-use directory::{Directory, NodeInfo, Public, Read, SetPublic, Topology};
+use cluster_directory::{Directory, NodeInfo, Public, Read, SetPublic, Topology};
 use mail_model::Level;
 use membership::context::NodeContext;
 use membership::limits::{INVENTORY_EVERY, PEERS_EVERY};

@@ -19,7 +19,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use cluster_config::MailRole;
-use directory::{Directory, PassTurn, Read, Subject, Turn};
+use cluster_directory::{Directory, PassTurn, Read, Subject, Turn};
 use mail_model::{GroupId, Level, NodeId};
 use membership::contact::{Confirmed, Contact};
 use membership::context::NodeContext;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a turn begins with `may_overlap` unless every earlier holder is known to have dropped the addresses.
 
-use directory::Turn;
+use cluster_directory::Turn;
 use mail_model::NodeId;
 use tokio::time::Instant;
 

@@ -1,6 +1,6 @@
 //! The example of RFC 7677. The tests of whole log-ins are in the `node` crate, which has all protocols.
 
-use directory::{Credential, SetCredentials};
+use cluster_directory::{Credential, SetCredentials};
 use line_wire::Response;
 use net::connection::Peer;
 use node_testing::transcript::pair;
@@ -23,10 +23,10 @@ async fn rfc_7677_3_the_example_logs_in() {
         .log_in("user1@demo.test", &password, [127, 0, 0, 1].into())
         .await;
     let account = user.unwrap().account;
-    let address = directory::testing::address("user@demo.test");
+    let address = cluster_directory::testing::address("user@demo.test");
     services
         .directory
-        .change(directory::AddAddress { account, address })
+        .change(cluster_directory::AddAddress { account, address })
         .await
         .unwrap();
     let credentials = vec![Credential {

@@ -2,7 +2,7 @@
 
 use anyhow::Context;
 use cluster_config::restored::NewClusterKeys;
-use directory::{DirectoryCommand, SealedSecret, SecretName, SetNodeKey, SetSecret};
+use cluster_directory::{DirectoryCommand, SealedSecret, SecretName, SetNodeKey, SetSecret};
 use mail_model::ClusterId;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};

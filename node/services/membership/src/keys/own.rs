@@ -11,7 +11,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use cluster_config::keys::Lineage;
 use cluster_config::tls::{self, CertificateFiles};
-use directory::NodeKey;
+use cluster_directory::NodeKey;
 use mail_model::NodeId;
 use rcgen::{CertificateParams, DistinguishedName, DnType, Issuer, KeyPair, PKCS_ECDSA_P256_SHA256, date_time_ymd};
 use rustls::SignatureScheme;

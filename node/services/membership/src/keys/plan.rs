@@ -8,7 +8,7 @@ use std::time::Duration;
 use cluster_config::Inventory;
 use cluster_config::keys::{KeyEntry, Lineage};
 use cluster_config::limits::KEY_RENEWALS_MAX;
-use directory::{Envelope, Keyring, SealedSecret};
+use cluster_directory::{Envelope, Keyring, SealedSecret};
 use mail_model::NodeId;
 
 use super::seal::Recipients;

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use anyhow::Context;
 use aws_lc_rs::agreement::{ECDH_P256, PrivateKey, X25519};
 use aws_lc_rs::encoding::{AsBigEndian, EcPrivateKeyBin};
-use directory::{Envelope, SealedSecret, SecretName};
+use cluster_directory::{Envelope, SealedSecret, SecretName};
 use mail_model::{ClusterId, NodeId};
 use rustls::crypto::aws_lc_rs::hpke::{DH_KEM_P256_HKDF_SHA256_AES_256, DH_KEM_X25519_HKDF_SHA256_AES_256};
 use rustls::crypto::hpke::{EncapsulatedSecret, Hpke, HpkePrivateKey, HpkePublicKey};

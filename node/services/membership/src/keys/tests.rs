@@ -13,7 +13,7 @@ use cluster_config::keys::{KeyEntry, KnownKeys};
 use cluster_config::limits::KEY_RENEWALS_MAX;
 use cluster_config::tls::{self, CertificateFiles, Credentials};
 use cluster_config::{FormerNode, Inventory};
-use directory::{Keyring, NodeKey, SealedSecret, SecretName};
+use cluster_directory::{Keyring, NodeKey, SealedSecret, SecretName};
 use mail_model::{ClusterId, NodeId};
 use node_base::clock::now_ms;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, Issuer, KeyPair, date_time_ymd};

@@ -9,7 +9,7 @@
 
 use anyhow::Context;
 use aws_lc_rs::aead::{AES_256_GCM, Aad, NONCE_LEN, Nonce, RandomizedNonceKey};
-use directory::{SealedSecret, SecretName};
+use cluster_directory::{SealedSecret, SecretName};
 use mail_model::ClusterId;
 
 use super::OwnKey;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use cluster_config::{NodeEndpoint, NodeEntry, ShelfEntry};
-use directory::{AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, Topology};
+use cluster_directory::{AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, Topology};
 use mail_model::Level;
 use node_base::worker::Worker;
 use tokio::time::sleep;

@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use cluster_config::keys::KnownKeys;
 use cluster_config::{FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir, tls};
-use directory::{RemovedShelf, Topology};
+use cluster_directory::{RemovedShelf, Topology};
 use mail_model::{GroupId, Level, NodeId};
 use node_base::names::Names;
 use replication::quic::{PeerTable, Refusal};

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use cluster_config::keys::KeyEntry;
 use cluster_config::limits::SHELF_WEIGHT_DEFAULT;
 use cluster_config::{FormerNode, Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
-use directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
+use cluster_directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
 use mail_model::NodeId;
 
 /// Builds an inventory from the topology. `founded` supplies the order, and the labels that no node has registered yet.

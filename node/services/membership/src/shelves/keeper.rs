@@ -9,7 +9,7 @@ use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Instant, SystemTime};
 
-use directory::Subject;
+use cluster_directory::Subject;
 use mail_model::ShelfId;
 use node_base::clock::now_ms;
 use node_base::events::Journal;

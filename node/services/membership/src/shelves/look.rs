@@ -8,7 +8,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use directory::DirectoryMachine;
+use cluster_directory::DirectoryMachine;
 use mail_model::{GroupId, NodeId, ShelfId};
 use mailstore::MailMachine;
 use node_base::replicator::NodeReplicator;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
-use directory::{AdvanceReplica, Read, Subject};
+use cluster_directory::{AdvanceReplica, Read, Subject};
 use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ShelfId};
 use node_base::events::EventKind;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use directory::{Announce, Topology};
+use cluster_directory::{Announce, Topology};
 use mail_model::{GroupId, Level};
 
 use super::Upkeep;

@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use directory::{Directory, Read, Subject, Topology};
+use cluster_directory::{Directory, Read, Subject, Topology};
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use node_base::events::{AllowedLevel, EventKind, Journal};
 use node_base::names::Names;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use directory::{ReplaceReplica, SteerRebalance, Subject, Topology};
+use cluster_directory::{ReplaceReplica, SteerRebalance, Subject, Topology};
 use mail_model::{GroupId, Level};
 use node_base::clock::now_ms;
 use node_base::events::EventKind;

@@ -1,6 +1,6 @@
 //! Asks the directory to retire replicas. It refuses if a group would lose its majority, unless an administrator accepts that.
 
-use directory::{ChangeError, Directory, Read, RetireReplicas, Unavailable};
+use cluster_directory::{ChangeError, Directory, Read, RetireReplicas, Unavailable};
 use mail_model::{GroupId, ReplicaId, ShelfId};
 use placement::Assignment;
 

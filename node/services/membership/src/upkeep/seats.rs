@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use directory::{ChangeSeats, Read, Subject, Topology};
+use cluster_directory::{ChangeSeats, Read, Subject, Topology};
 use mail_model::{GroupId, Level};
 use node_base::clock::now_ms;
 use node_base::events::EventKind;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
-use directory::{AdvanceReplica, Read};
+use cluster_directory::{AdvanceReplica, Read};
 use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ReplicaId};
 use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, is_whole, local_steps};

@@ -262,7 +262,7 @@ impl EventKind {
 
 #[cfg(test)]
 mod tests {
-    use directory::limits::EVENT_KIND_BYTES_MAX;
+    use cluster_directory::limits::EVENT_KIND_BYTES_MAX;
 
     use super::*;
 

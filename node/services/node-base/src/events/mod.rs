@@ -14,8 +14,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_AT_ONCE_MAX};
-use directory::{ChangeError, Directory, Event, NoteEvents, Rejection, Subject};
+use cluster_directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_AT_ONCE_MAX};
+use cluster_directory::{ChangeError, Directory, Event, NoteEvents, Rejection, Subject};
 use mail_model::NodeId;
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, spawn_blocking};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use directory::{DisableAccount, EnableAccount};
+use cluster_directory::{DisableAccount, EnableAccount};
 use mail_model::{FlagSet, InternalDate, MailboxId, Secret, SystemFlags, Uid};
 use mailstore::command::StoreMode;
 use mailstore::front::{Freshness, NewMessage};

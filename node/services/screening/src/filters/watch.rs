@@ -4,7 +4,7 @@
 
 use bytes::Bytes;
 use cluster_config::WhenAbsent;
-use directory::Subject;
+use cluster_directory::Subject;
 use futures::future::join_all;
 use mail_model::{NodeId, ReversePath};
 use node_base::events::{EventKind, Journal};

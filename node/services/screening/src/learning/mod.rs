@@ -17,7 +17,7 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use anyhow::Context;
-use directory::{Directory, Read};
+use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, MailboxId, SpecialUse, SystemFlags, Uid};
 use mailstore::command::Copied;
 use mailstore::front::Freshness;

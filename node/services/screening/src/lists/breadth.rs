@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use directory::RuleEffect;
+use cluster_directory::RuleEffect;
 use mail_model::Domain;
 
 use super::Pattern;

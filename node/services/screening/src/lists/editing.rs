@@ -1,6 +1,6 @@
 //! Sets a rule, if its list stays within its limits and does not match everybody.
 
-use directory::{
+use cluster_directory::{
     ChangeError, Directory, ListRule, Read, Rejection, RuleName, RuleTerms, SetListRule, Unavailable, WhichLists,
 };
 use mail_model::AccountId;

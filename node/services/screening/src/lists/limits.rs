@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use directory::limits::LIST_RULES_MAX;
+use cluster_directory::limits::LIST_RULES_MAX;
 
 /// Rules in the list of the site. A longer list is a subscribed one.
 pub const SITE_RULES_MAX: usize = 10_000;

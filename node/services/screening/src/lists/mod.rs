@@ -21,7 +21,7 @@ use std::time::SystemTime;
 
 use cluster_config::Subscription;
 use cluster_config::admin::{Effect, SubscriptionRow};
-use directory::{Directory, RuleEffect};
+use cluster_directory::{Directory, RuleEffect};
 use futures::future::join_all;
 use mail_message::{Author, authors};
 use mail_model::{AccountId, ReversePath};

@@ -6,7 +6,7 @@
 use std::io;
 
 use cluster_config::text::{self, trimmed};
-use directory::RuleEffect;
+use cluster_directory::RuleEffect;
 
 use super::Pattern;
 use super::breadth::{TooBroad, check_one, check_together};

@@ -7,8 +7,8 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use directory::limits::LIST_HITS_AT_ONCE_MAX;
-use directory::{CountListHits, Directory, ListRules, Read, RuleName, Unavailable, WhichLists};
+use cluster_directory::limits::LIST_HITS_AT_ONCE_MAX;
+use cluster_directory::{CountListHits, Directory, ListRules, Read, RuleName, Unavailable, WhichLists};
 use mail_model::{AccountId, GroupId, Level};
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;

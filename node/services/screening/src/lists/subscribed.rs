@@ -17,7 +17,7 @@ use bytes::Bytes;
 use cluster_config::admin::SubscriptionRow;
 use cluster_config::limits::FILE_BYTES_MAX;
 use cluster_config::{ListKind, ListSource, Subscription};
-use directory::RuleEffect;
+use cluster_directory::RuleEffect;
 use hyper::header::LAST_MODIFIED;
 use inspect::amounts;
 use jiff::fmt::rfc2822::DateTimeParser;

@@ -10,7 +10,7 @@ use std::iter::successors;
 use std::net::IpAddr;
 
 use cluster_config::Network;
-use directory::RuleEffect;
+use cluster_directory::RuleEffect;
 use mail_message::{FieldReader, fold};
 use mail_model::{Address, Domain};
 

@@ -1,6 +1,6 @@
 //! Forwarded mail keeps its origin: personal lists, the original recipient, full members, and SRS addresses.
 
-use directory::{AddAlias, RuleEffect, SetForwarding, SetQuota};
+use cluster_directory::{AddAlias, RuleEffect, SetForwarding, SetQuota};
 use mailstore::record::LocalCopy;
 use node_testing::{TestNode, node_at_forwarding_level, node_with_way_out};
 

@@ -2,7 +2,7 @@
 
 use ::screening::lists::{NotSet, set_rule};
 use cluster_config::{InboundConfig, ListKind, ListSource, Subscription};
-use directory::{RuleEffect, RuleTerms, WhichLists};
+use cluster_directory::{RuleEffect, RuleTerms, WhichLists};
 use mailstore::front::Freshness;
 use mailstore::testing::name;
 use node_testing::{node_that_screens, node_with_lists};

@@ -18,7 +18,7 @@ mod transport;
 use std::sync::Arc;
 
 use delivery::log::{DeliveryRecord, Query};
-use directory::{Read, Target};
+use cluster_directory::{Read, Target};
 use mail_model::{Address, Secret};
 use mailstore::Account;
 use net::connection::Peer;

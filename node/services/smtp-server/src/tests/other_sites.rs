@@ -1,6 +1,6 @@
 //! Mail for other sites: who may send it, and what is queued.
 
-use directory::{AddAlias, Allowance, SetAllowance, SetCatchAll, SetForwarding, SetQuota};
+use cluster_directory::{AddAlias, Allowance, SetAllowance, SetCatchAll, SetForwarding, SetQuota};
 use dkim::Dkim;
 use mail_model::{AccountId, Domain};
 use mailstore::query::OutboundEntry;

@@ -1,7 +1,7 @@
 //! Verdicts of a filter, as senders and recipients meet them.
 
 use ::screening::filters::testing::{FakeSpamd, Mood, inbound_with};
-use directory::AddDomain;
+use cluster_directory::AddDomain;
 use mail_model::Domain;
 use node_testing::{TestNode, node_that_screens};
 

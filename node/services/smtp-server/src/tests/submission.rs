@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use directory::RemoveAccount;
+use cluster_directory::RemoveAccount;
 use node_testing::node_with_accounts;
 use smtp_wire::Profile;
 

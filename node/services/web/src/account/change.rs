@@ -5,8 +5,8 @@ use std::net::IpAddr;
 use auth::{LoggedIn, MakeError};
 use axum::http::StatusCode;
 use cluster_config::{text, weakness};
-use directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
-use directory::{
+use cluster_directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
+use cluster_directory::{
     Account, AddAppPassword, ChangeError, ChangePassword, DirectoryCommand, Read, Rejection, RemoveAppPasswords,
     SetCredentials,
 };

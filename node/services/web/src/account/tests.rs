@@ -2,7 +2,7 @@
 
 use axum::body::{Body, to_bytes};
 use axum::http::Request;
-use directory::DisableAccount;
+use cluster_directory::DisableAccount;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use node_testing::TestServices;

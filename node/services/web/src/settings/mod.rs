@@ -15,7 +15,7 @@ use axum::Router;
 use axum::http::StatusCode;
 use axum::routing::get;
 use cluster_config::{MailRole, NodeConfig, ServiceConfig};
-use directory::Read;
+use cluster_directory::Read;
 use inspect::selftest::Service;
 use mail_model::{Address, Domain};
 

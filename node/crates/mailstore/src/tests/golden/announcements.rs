@@ -1,8 +1,8 @@
 //! A script of level 6: administrators add and withdraw announcements.
 
-use directory::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT};
-use directory::testing::founding;
-use directory::{AddAnnouncement, WithdrawAnnouncement};
+use cluster_directory::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT};
+use cluster_directory::testing::founding;
+use cluster_directory::{AddAnnouncement, WithdrawAnnouncement};
 
 use super::Script;
 use super::log::Machine::Directory;

@@ -10,7 +10,7 @@ use minicbor::{Decode, Decoder};
 use super::log::{Log, Machine};
 use crate::command::AnyCommand;
 use crate::rejection::{LimitKind, Rejection};
-use directory::{DirectoryCommand, Rejection as DirectoryRejection};
+use cluster_directory::{DirectoryCommand, Rejection as DirectoryRejection};
 
 /// What cannot occur, with the reason.
 const EXCEPTIONS: &[(Occurrence, &str)] = &[

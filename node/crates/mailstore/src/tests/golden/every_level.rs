@@ -6,9 +6,9 @@ use mail_model::{GroupId, Level, LevelMark, NodeId, ReplicaId};
 use super::Script;
 use super::log::Machine::Directory;
 use super::recorder::Recorder;
-use directory::limits::PROGRAM_BYTES_MAX;
-use directory::testing::{address, announce, domain, founding, mark};
-use directory::{
+use cluster_directory::limits::PROGRAM_BYTES_MAX;
+use cluster_directory::testing::{address, announce, domain, founding, mark};
+use cluster_directory::{
     AddAccount, AddDomain, Announce, ChangeReply, DirectoryCommand, Found, GoOnFrom, GroupAtLevel, RaiseLevel,
     RemoveAccount, RestoreAccount,
 };

@@ -1,8 +1,8 @@
 //! A script of level 10: the cluster writes a backup.
 
-use directory::limits::{BACKUP_ERROR_BYTES_MAX, BACKUP_PLACE_BYTES_MAX};
-use directory::testing::founding;
-use directory::{
+use cluster_directory::limits::{BACKUP_ERROR_BYTES_MAX, BACKUP_PLACE_BYTES_MAX};
+use cluster_directory::testing::founding;
+use cluster_directory::{
     BackupBase, BackupPlace, BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup,
     SetBackupPlace, StopBackup,
 };

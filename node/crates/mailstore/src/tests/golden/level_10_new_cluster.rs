@@ -1,7 +1,7 @@
 //! Scripts of level 10: the first commands of a cluster that is restored from a backup.
 
-use directory::testing::{founding, refounding};
-use directory::{Found, PassTurn, Turn};
+use cluster_directory::testing::{founding, refounding};
+use cluster_directory::{Found, PassTurn, Turn};
 use mail_model::{AccountId, NodeId};
 
 use super::Script;

@@ -1,8 +1,8 @@
 //! Scripts of level 11: undeliverable mail, senders behind short SRS addresses, wildcards in names, and upper case in remote
 //! addresses.
 
-use directory::testing::{address, domain, founding, names};
-use directory::{AddAlias, AddDomain, PolicyChange, RemoveAlias, SetForwarding, SetPolicy, Target};
+use cluster_directory::testing::{address, domain, founding, names};
+use cluster_directory::{AddAlias, AddDomain, PolicyChange, RemoveAlias, SetForwarding, SetPolicy, Target};
 use mail_model::{Notify, ReversePath};
 
 use super::Script;

@@ -1,7 +1,7 @@
 //! The scripts of level 2. The same commands are recorded at level 1, where the new field must have no effect.
 
-use directory::DrainShelf;
-use directory::testing::founding;
+use cluster_directory::DrainShelf;
+use cluster_directory::testing::founding;
 
 use super::Script;
 use super::log::Machine::Directory;

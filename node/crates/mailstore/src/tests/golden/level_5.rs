@@ -1,8 +1,8 @@
 //! The script of level 5: nodes register and renew their keys, and seal a secret to them.
 
-use directory::limits::ENVELOPE_BYTES_MAX;
-use directory::testing::{announce, founding, newcomer};
-use directory::{Envelope, NodeKey, RemoveNode, SealedSecret, SecretName, SetNodeKey, SetSecret};
+use cluster_directory::limits::ENVELOPE_BYTES_MAX;
+use cluster_directory::testing::{announce, founding, newcomer};
+use cluster_directory::{Envelope, NodeKey, RemoveNode, SealedSecret, SecretName, SetNodeKey, SetSecret};
 use mail_model::NodeId;
 
 use super::Script;

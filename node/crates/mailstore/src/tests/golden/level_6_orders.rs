@@ -1,8 +1,8 @@
 //! A script of level 6: the cluster orders certificates.
 
-use directory::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
-use directory::testing::{domain, founding};
-use directory::{
+use cluster_directory::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
+use cluster_directory::testing::{domain, founding};
+use cluster_directory::{
     AcmeAccount, AdvanceOrder, Certificate, Challenge, Envelope, HoldChallenges, NodeKey, OrderFailure, OrderStep,
     RenewCertificates, SealedSecret, SecretName, SetNodeKey, SetSecret,
 };

@@ -2,9 +2,9 @@
 
 use std::net::IpAddr;
 
-use directory::limits::PUBLIC_ENTRIES_MAX;
-use directory::testing::{announce, founding};
-use directory::{PassTurn, Public, SetPublic, Turn};
+use cluster_directory::limits::PUBLIC_ENTRIES_MAX;
+use cluster_directory::testing::{announce, founding};
+use cluster_directory::{PassTurn, Public, SetPublic, Turn};
 use mail_model::NodeId;
 
 use super::Script;

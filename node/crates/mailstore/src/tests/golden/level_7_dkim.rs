@@ -1,8 +1,8 @@
 //! A script of level 7: the cluster makes and rotates its DKIM keys.
 
-use directory::limits::{DKIM_KEPT_MS, DKIM_STEP_BYTES_MAX};
-use directory::testing::{domain, founding};
-use directory::{AdvanceDkim, DkimDomain, DkimKey, DkimStep, RotateDkim};
+use cluster_directory::limits::{DKIM_KEPT_MS, DKIM_STEP_BYTES_MAX};
+use cluster_directory::testing::{domain, founding};
+use cluster_directory::{AdvanceDkim, DkimDomain, DkimKey, DkimStep, RotateDkim};
 
 use super::Script;
 use super::log::Machine::Directory;

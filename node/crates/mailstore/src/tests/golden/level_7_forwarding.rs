@@ -1,9 +1,9 @@
 //! Scripts of level 7: aliases and forwardings with remote targets, a per-account rate limit, and a queued local delivery with
 //! the DSNs that its sender requested.
 
-use directory::limits::FORWARDING_TARGETS_MAX;
-use directory::testing::{address, domain, founding, names};
-use directory::{
+use cluster_directory::limits::FORWARDING_TARGETS_MAX;
+use cluster_directory::testing::{address, domain, founding, names};
+use cluster_directory::{
     AddAccount, AddAlias, AddDomain, Allowance, ChangeReply, RemoveAccount, RemoveAlias, SetAllowance, SetCatchAll,
     SetForwarding, Target,
 };

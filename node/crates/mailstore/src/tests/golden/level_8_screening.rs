@@ -1,8 +1,8 @@
 //! Scripts of level 8: a delivery goes to Junk, and the directory keeps the allow and deny lists.
 
-use directory::limits::{LIST_HITS_AT_ONCE_MAX, LIST_TEXT_BYTES_MAX};
-use directory::testing::{domain, founding};
-use directory::{
+use cluster_directory::limits::{LIST_HITS_AT_ONCE_MAX, LIST_TEXT_BYTES_MAX};
+use cluster_directory::testing::{domain, founding};
+use cluster_directory::{
     AddDomain, BeginErasure, CountListHits, EndErasure, Rejection, RemoveAccount, RemoveListRule, RuleEffect, RuleName,
     RuleTerms, SetListRule,
 };

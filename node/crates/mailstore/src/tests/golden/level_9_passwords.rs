@@ -1,8 +1,8 @@
 //! A script of level 9: an owner changes the password, and creates and revokes app passwords.
 
-use directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
-use directory::testing::{address, credential, domain, founding};
-use directory::{
+use cluster_directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
+use cluster_directory::testing::{address, credential, domain, founding};
+use cluster_directory::{
     ActivateAccount, AddAccount, AddAppPassword, AddDomain, ChangePassword, ChangeReply, NoteAppPasswordUse,
     RemoveAppPasswords, RenewCredentials, SetCredentials,
 };

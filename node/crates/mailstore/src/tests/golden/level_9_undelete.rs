@@ -1,7 +1,7 @@
 //! The scripts of level 9 for undelete.
 
-use directory::testing::founding;
-use directory::{PolicyChange, SetPolicy};
+use cluster_directory::testing::founding;
+use cluster_directory::{PolicyChange, SetPolicy};
 use mail_model::{MailboxId, ModSeq, SystemFlags, Uid, UidValidity};
 use replication::PIECE_BYTES;
 

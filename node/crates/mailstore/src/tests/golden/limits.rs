@@ -15,10 +15,10 @@ use mail_model::limits::Limit;
 /// The sources that `apply` runs: a crate, a file or folder in its `src`, and the names in that folder that it does not run.
 const SOURCES: &[(&str, &str, &[&str])] = &[
     ("mailstore", "", &["front", "query", "testing", "tests"]),
-    ("directory", "", &["front.rs", "histories.rs", "query", "testing.rs"]),
+    ("cluster-directory", "", &["front.rs", "histories.rs", "query", "testing.rs"]),
     // Commands call these two queries.
-    ("directory", "query/resolve.rs", &[]),
-    ("directory", "query/topology.rs", &[]),
+    ("cluster-directory", "query/resolve.rs", &[]),
+    ("cluster-directory", "query/topology.rs", &[]),
     // Decoding a command checks its addresses, names and keywords.
     ("mail-model", "", &["lib.rs", "sasl.rs"]),
     ("placement", "rebalance.rs", &[]),
@@ -34,7 +34,7 @@ fn all_limits() -> Vec<(&'static str, Limit)> {
         ("replication", replication::limits::table()),
         ("placement", placement::limits::table()),
         ("shelf", shelf::limits::table()),
-        ("directory", directory::limits::table()),
+        ("cluster-directory", cluster_directory::limits::table()),
         ("mailstore", crate::limits::table()),
     ];
     let mut all = Vec::new();

@@ -55,7 +55,7 @@ use recorder::{BY_HAND, Recorder};
 
 use crate::codec;
 use crate::command::AnyCommand;
-use directory::DirectoryCommand;
+use cluster_directory::DirectoryCommand;
 
 /// Every log with the checksum of its file, so that a lost or changed file is detected.
 const LOGS: &[(&str, &str)] = &[

@@ -8,7 +8,7 @@ use super::replica::Replica;
 use crate::codec;
 use crate::command::{Answer, AnyCommand, GroupCommand};
 use crate::rejection::Rejection;
-use directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
+use cluster_directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
 
 /// Entries after which one log index is left out: replication has entries of its own between those of the state machine.
 const OWN_ENTRY_EVERY: u64 = 10;

@@ -11,7 +11,7 @@ use shelf::{Batch, BatchOp, Column, MemDisk, ReplicaStore, Shelf};
 use super::log::{Changes, Effects, Entry, Event, Machine, Row, Rows};
 use crate::codec;
 use crate::machine::MailMachine;
-use directory::DirectoryMachine;
+use cluster_directory::DirectoryMachine;
 
 /// A step with up to this many changed rows is recorded with all of them.
 const ROWS_SHOWN: usize = 500;

@@ -2,7 +2,7 @@
 
 use cluster_config::admin::{FailureKind, QueueRow};
 use delivery::undeliverable::expire;
-use directory::{PolicyChange, SetPolicy};
+use cluster_directory::{PolicyChange, SetPolicy};
 use mail_model::{Address, StatusCode};
 use mailstore::DeliveryId;
 use mailstore::command::{ClaimOutbound, RecipientResult, Settlement, SomeRecipients, Verdict};

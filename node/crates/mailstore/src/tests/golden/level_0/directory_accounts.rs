@@ -4,9 +4,9 @@ use mail_model::AccountId;
 
 use super::words::MINUTE_MS;
 use crate::tests::golden::recorder::Recorder;
-use directory::limits::{CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX};
-use directory::testing::{address, credential, domain, founding};
-use directory::{
+use cluster_directory::limits::{CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX};
+use cluster_directory::testing::{address, credential, domain, founding};
+use cluster_directory::{
     ActivateAccount, AddAccount, AddAddress, AddDomain, BeginErasure, Credential, DirectoryCommand, DisableAccount,
     EnableAccount, EndErasure, RemoveAccount, RemoveDomain, RestoreAccount, SetCredentials, SetQuota,
 };

@@ -3,11 +3,11 @@
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 
 use crate::tests::golden::recorder::{Recorder, Sealed};
-use directory::limits::{
+use cluster_directory::limits::{
     EVENT_EVIDENCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENTS_KEPT, EVENTS_LOOKED_BACK,
 };
-use directory::testing::founding;
-use directory::{Event, NoteEvents, Subject};
+use cluster_directory::testing::founding;
+use cluster_directory::{Event, NoteEvents, Subject};
 
 fn event(time_ms: u64) -> Event {
     Event {

@@ -1,11 +1,11 @@
 //! The directory: domains, addresses, aliases, catch-alls, and policy.
 
 use crate::tests::golden::recorder::{Recorder, Sealed};
-use directory::limits::{
+use cluster_directory::limits::{
     ACCOUNT_ADDRESSES_MAX, ALIAS_TARGETS_MAX, EXPANSION_DEPTH_MAX, EXPANSION_RECIPIENTS_MAX, PAGE_ROWS_MAX,
 };
-use directory::testing::{address, credential, domain, founding, names};
-use directory::{
+use cluster_directory::testing::{address, credential, domain, founding, names};
+use cluster_directory::{
     AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, DirectoryCommand, DisableAccount, PolicyChange,
     RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, SetCatchAll, SetPolicy, Target,
 };

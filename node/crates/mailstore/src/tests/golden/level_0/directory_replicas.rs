@@ -4,9 +4,9 @@ use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
 use placement::Stage;
 
 use crate::tests::golden::recorder::Recorder;
-use directory::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX};
-use directory::testing::{address, domain, founding};
-use directory::{
+use cluster_directory::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX};
+use cluster_directory::testing::{address, domain, founding};
+use cluster_directory::{
     AddAccount, AddDomain, AdvanceReplica, ChangeReply, DirectoryCommand, DrainShelf, Found, GoOnFrom, NewNode,
     NewReplica, NewShelf, RemoveAccount, ReplaceReplica, RetireReplicas,
 };

@@ -6,8 +6,8 @@ use placement::Stage;
 use super::dice::Dice;
 use super::words::MINUTE_MS;
 use crate::tests::golden::recorder::Recorder;
-use directory::testing::{address, credential, domain, founding};
-use directory::{
+use cluster_directory::testing::{address, credential, domain, founding};
+use cluster_directory::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, BeginErasure,
     ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Event, GoOnFrom, NoteEvents,
     PolicyChange, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,

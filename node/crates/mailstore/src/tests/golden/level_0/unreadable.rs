@@ -6,8 +6,8 @@ use crate::command::{EnsureAccount, SetQuota, Sweep};
 use crate::rejection::Rejection;
 use crate::testing::ANN;
 use crate::tests::golden::recorder::{Recorder, Sealed};
-use directory::testing::{domain, founding};
-use directory::{AddDomain, DirectoryCommand};
+use cluster_directory::testing::{domain, founding};
+use cluster_directory::{AddDomain, DirectoryCommand};
 
 /// Derives payloads that are invalid for both machines from a valid command.
 fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {

@@ -1,11 +1,11 @@
 //! The scripts for what level 3 adds to the directory: the first policy, the time zone, and the rules for senders.
 
-use directory::limits::{
+use cluster_directory::limits::{
     FOREIGN_FROM_BYTES_MAX, FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX, POLICY_TEXT_BYTES_MAX, SEND_AS_HOSTS_MAX,
     SEND_AS_RIGHTS_MAX,
 };
-use directory::testing::{address, domain, founding, mark};
-use directory::{
+use cluster_directory::testing::{address, domain, founding, mark};
+use cluster_directory::{
     AddAccount, AddDomain, FirstPolicy, Found, NoteForeignFrom, PolicyChange, RemoveAccount, SendAs, SetPolicy,
     SetSendAs,
 };

@@ -1,7 +1,7 @@
 //! The script of level 4 in which nodes and shelves are added and removed.
 
-use directory::testing::{founding, newcomer};
-use directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
+use cluster_directory::testing::{founding, newcomer};
+use cluster_directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 
 use crate::tests::golden::Script;
 use crate::tests::golden::log::Machine::Directory;

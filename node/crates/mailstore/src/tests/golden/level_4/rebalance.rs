@@ -1,7 +1,7 @@
 //! The script of level 4 for the row of the rebalance.
 
-use directory::testing::founding;
-use directory::{AdvanceReplica, ChangeReply, ReplaceReplica, RetireReplicas, SteerRebalance};
+use cluster_directory::testing::founding;
+use cluster_directory::{AdvanceReplica, ChangeReply, ReplaceReplica, RetireReplicas, SteerRebalance};
 use placement::Steer::{Finish, Pause, Resume, Start, StartAutomatic, Stop};
 use placement::{Pace, Stage};
 

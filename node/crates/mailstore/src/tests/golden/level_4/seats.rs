@@ -1,7 +1,7 @@
 //! The script of level 4 for seats and new groups.
 
-use directory::testing::{address, domain, founding};
-use directory::{
+use cluster_directory::testing::{address, domain, founding};
+use cluster_directory::{
     AddAccount, AddDomain, AdvanceReplica, ChangeSeats, GoOnFrom, ReplaceReplica, RetireReplicas, SetSeats,
 };
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};

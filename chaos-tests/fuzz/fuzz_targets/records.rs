@@ -10,6 +10,6 @@ fuzz_target!(|input: &[u8]| {
         0 => replication::shelf::record(*kind, bytes),
         1 => replication::record(*kind, bytes),
         2 => fuzzing::record(*kind, bytes),
-        _ => directory::fuzzing::record(*kind, bytes),
+        _ => cluster_directory::fuzzing::record(*kind, bytes),
     }
 });
