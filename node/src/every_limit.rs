@@ -25,6 +25,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         screening::senders::limits::table(),
         outbound::limits::table(),
         imap_server::limits::table(),
+        mailbox::limits::table(),
         delivery::log::limits::table(),
         web::limits::table(),
         membership::contact::limits::table(),

@@ -63,6 +63,9 @@ const _: () = assert!(
         < STOP_WITHIN.as_secs()
 );
 
+const _: () = assert!(delivery::log::limits::NAME_BYTES_MAX > smtp_wire::limits::HELLO_BYTES_MAX);
+const _: () = assert!(imap_server::limits::APPEND_WITHIN.as_secs() == smtp_wire::limits::MESSAGE_TIMEOUT.as_secs());
+
 mail_model::limits_table!("node":
     KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES, METRICS_CONNECTIONS_MAX, GAUGES_EVERY, SHELVES_AWAITED,
     EVENTS_SETTLE, OTHERS_EVERY, PEERS_WITHIN, SHELVES_SAY_WITHIN, FOUND_EVERY, DELIVERIES_END_WITHIN,

@@ -1,5 +1,6 @@
 //! The mail servers of a node in memory, for tests that need all protocols.
 
+use mailbox::MailLayer;
 use std::sync::Arc;
 
 use imap_server::ImapContext;
@@ -15,9 +16,11 @@ pub(crate) fn mail_servers(services: &TestServices) -> MailServers {
             session: services.session.clone(),
             store: services.store.clone(),
             directory: services.directory.clone(),
-            zone: services.delivery.zone.clone(),
-            screening: services.screening.clone(),
-            budgets: services.budgets.clone(),
+            mail: MailLayer {
+                zone: services.delivery.zone.clone(),
+                screening: services.screening.clone(),
+                budgets: services.budgets.clone(),
+            },
         }),
         pop3: Arc::new(Pop3Context {
             session: services.session.clone(),

@@ -5,6 +5,8 @@
 //! Sessions run on the simulator's executor. Their timers come from a tokio runtime with a paused clock, which the run advances
 //! in steps.
 
+use mailbox::MailLayer;
+use net::peer::Peer;
 use std::cell::RefCell;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
@@ -21,7 +23,7 @@ use imap_server::ImapContext;
 use mail_model::{Level, Secret};
 use mail_session::SessionContext;
 use mailstore::{MailMachine, Mailstore};
-use net::connection::{Connection, Peer};
+use net::connection::Connection;
 use node_base::settings::Settings;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -227,9 +229,11 @@ impl Cluster<'_> {
             session: Arc::new(session),
             store: Mailstore::new(self.client(node)),
             directory: shared.directory.clone(),
-            zone: Default::default(),
-            screening: Screening::new(None, None, shared.dir.path().to_owned()),
-            budgets: Arc::default(),
+            mail: MailLayer {
+                zone: Default::default(),
+                screening: Screening::new(None, None, shared.dir.path().to_owned()),
+                budgets: Arc::default(),
+            },
         })
     }
 

@@ -53,7 +53,8 @@ const PAGES: [&str; 3] = [
     "docs/admin/upgrade.md",
 ];
 /// A clone of the repository, as far as installing needs it.
-const CLONE: &str = "mkdir holdfast && cd /source && cp -r --parents Makefile node/packaging docs *.md LICENSE ~/holdfast/";
+const CLONE: &str =
+    "mkdir holdfast && cd /source && cp -r --parents Makefile node/packaging docs *.md LICENSE ~/holdfast/";
 /// Stands in for the filter packages.
 const FILTERING: &str = r#"
 printf '%s\n' server: 'chroot: ""' 'pidfile: ""' 'local-zone: "." static' >/etc/unbound/alone.conf

@@ -1,14 +1,15 @@
 //! Builds the context of each service that clients reach.
 
+use mailbox::MailLayer;
 use std::sync::Arc;
 
 use admin::AdminContext;
 use anyhow::Context;
 use auth::{Access, Authenticator};
 use backup::Restores;
+use cluster_directory::Directory;
 use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
-use cluster_directory::Directory;
 use dkim::Dkim;
 use imap_server::ImapContext;
 use mail_session::SessionContext;
@@ -107,9 +108,11 @@ impl Wiring {
                 session: session.clone(),
                 store: delivery.store.clone(),
                 directory: delivery.directory.clone(),
-                zone: delivery.zone.clone(),
-                screening: delivery.screening.clone(),
-                budgets: budgets.clone(),
+                mail: MailLayer {
+                    zone: delivery.zone.clone(),
+                    screening: delivery.screening.clone(),
+                    budgets: budgets.clone(),
+                },
             }),
             pop3: Arc::new(Pop3Context {
                 session: session.clone(),

@@ -4,12 +4,13 @@
 //! - A panic ends only its own session, and its ticket is released as usual.
 //! - Behind a load balancer, all limits and checks see the client address from the PROXY header, never the balancer's.
 
+use net::peer::Peer;
 use std::sync::Arc;
 
 use mail_session::SessionContext;
 use net::accept::{Acceptor, Stream};
 use net::admission::{Admission, Ticket};
-use net::connection::{Connection, Peer};
+use net::connection::Connection;
 use net::limits::HANDSHAKE_WITHIN;
 use net::proxy::{self, ProxyError};
 use net::refusals::Refused;

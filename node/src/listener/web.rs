@@ -1,11 +1,11 @@
 //! The HTTP and HTTPS ports: admission, the PROXY protocol, and one task per connection.
 
+use net::peer::Peer;
 use std::sync::Arc;
 
 use cluster_config::{ClusterConfig, Listener, Networks};
 use net::accept::{Acceptor, Stream};
 use net::admission::{Admission, AdmissionLimits, Ticket};
-use net::connection::Peer;
 use net::proxy::{self, ProxyError};
 use tokio::net::TcpStream;
 use web::WebServer;

@@ -8,7 +8,7 @@ use aws_lc_rs::{digest, hmac, pbkdf2};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_directory::{DirectoryCommand, LoginRecord, Read};
-use net::connection::Peer;
+use net::peer::Peer;
 use node_testing::TestServices;
 use node_testing::transcript::{Client, TestTls, pair};
 use smtp_wire::Profile;

@@ -584,10 +584,8 @@ const BOUND_WORDS: &[&str] = &[
 const NO_BOUNDS: &[(&str, &[&str])] = &[
     ("cli/src/found/pki.rs", &["BACKDATED", "DAY"]),
     ("cli/src/found/recovery.rs", &["KEY_BYTES"]),
-    (
-        "node/crates/imap-wire/src/syntax/date.rs",
-        &["DAYS_PER_ERA", "SECONDS_PER_DAY"],
-    ),
+    ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
+    ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
     ("node/crates/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
     ("node/crates/mail-message/src/write/trace.rs", &["FOLD_BYTES"]),
     (

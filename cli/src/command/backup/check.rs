@@ -86,7 +86,10 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
         let read = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
         progress.say(format!("checking: {} read", output::bytes(read)));
     };
-    let mut checked = runtime.block_on(show_progress(&progress, backup_archive::check(&archive, key.as_ref(), &count)))?;
+    let mut checked = runtime.block_on(show_progress(
+        &progress,
+        backup_archive::check(&archive, key.as_ref(), &count),
+    ))?;
     written.compare(&mut checked);
     let mut report = Report::of(&checked, key.is_some());
     if let Some(key) = &key {

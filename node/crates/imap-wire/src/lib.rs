@@ -26,7 +26,11 @@ pub use command::{Append, AppendMessage, AuthResponse, Command, Numbering, Tagge
 pub use refusal::{Refusal, RefusalKind, Rejected};
 pub use server::{Event, ImapServer};
 pub use state::SessionState;
-pub use syntax::{
-    CalendarDate, Encoding, GivenName, InvalidMutf7, ListPattern, NumberRanges, SequenceSet, decode_mutf7, encode_mutf7,
-};
+pub use syntax::Encoding;
+pub use syntax::GivenName;
+pub use syntax::InvalidMutf7;
+pub use syntax::ListPattern;
+pub use syntax::SequenceSet;
+pub use syntax::decode_mutf7;
+pub use syntax::encode_mutf7;
 pub use tag::Tag;

@@ -4,6 +4,7 @@
 //! Scripts also write ISO 8601 or localized dates. In an all-numeric date the day precedes the month, unless the year comes first
 //! or the month would be invalid.
 
+use mail_model::CalendarDate;
 use minicbor::{Decode, Encode};
 use unicode_normalization::char::is_combining_mark;
 
@@ -103,27 +104,8 @@ fn skip_comment(bytes: &[u8]) -> &[u8] {
 }
 
 /// Days from 1970-01-01 to a date of the Gregorian calendar; `None` where there is no such day.
-#[must_use]
-pub fn day_number(year: u16, month: u8, day: u8) -> Option<i64> {
-    let leap = year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400));
-    let days = match month {
-        2 if leap => 29,
-        2 => 28,
-        4 | 6 | 9 | 11 => 30,
-        1..=12 => 31,
-        _ => return None,
-    };
-    if day == 0 || day > days {
-        return None;
-    }
-    // Years begin in March here, so that the leap day is the last of its year.
-    let (year, month, day) = (i64::from(year), i64::from(month), i64::from(day));
-    let shifted_year = if month <= 2 { year - 1 } else { year };
-    let era = shifted_year.div_euclid(400);
-    let year_of_era = shifted_year.rem_euclid(400);
-    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    Some(era * 146_097 + day_of_era - 719_468)
+fn day_number(year: u16, month: u8, day: u8) -> Option<i64> {
+    CalendarDate::new(year, month, day).map(CalendarDate::epoch_days)
 }
 
 #[derive(Default)]

@@ -40,7 +40,7 @@ mod write;
 pub use base_subject::is_reply_or_forward;
 pub use charset::{CharsetReader, decode_charset};
 pub use collation::collation_key;
-pub use date::{SentDate, day_number};
+pub use date::SentDate;
 pub use downgrade::{Downgrader, Edits, downgraded};
 pub use encoded_word::{decode_text, unfold};
 pub use header_filter::HeaderFilter;

@@ -2,6 +2,7 @@
 //! database, a socket or a clock.
 
 mod address;
+mod calendar;
 mod dsn;
 mod entry_name;
 mod envelope;
@@ -11,12 +12,15 @@ mod level;
 pub mod limits;
 mod mailbox_name;
 mod message;
+mod order;
 mod position;
 mod quorum;
 mod raise;
+mod ranges;
 mod sasl;
 
 pub use address::{Address, Domain, InvalidAddress};
+pub use calendar::CalendarDate;
 pub use dsn::{MessageDsn, Notify, RecipientDsn, Returned, StatusCode, original_address, typed_address};
 pub use entry_name::{EntryName, InvalidEntryName};
 pub use envelope::{ForwardPath, Host, Mailbox, ReversePath, is_atom_byte};
@@ -28,7 +32,9 @@ pub use limits::{
 };
 pub use mailbox_name::{InvalidName, MailboxName, SEPARATOR, SpecialUse};
 pub use message::{EmailId, InternalDate, ModSeq, SeqNum, ThreadId, Uid, UidValidity};
+pub use order::{SortCriterion, SortKey, ThreadToken, Threading};
 pub use position::{EntryId, LogPosition};
 pub use quorum::{Votes, is_majority};
 pub use raise::{NotRaised, may_raise};
+pub use ranges::NumberRanges;
 pub use sasl::{LoginExchange, LoginStep, PlainCredentials, SaslError, Secret, login_text, read_plain};

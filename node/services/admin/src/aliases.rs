@@ -1,16 +1,16 @@
 //! Aliases and catch-all addresses.
 
+use super::level::ensure_level;
 use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
-use delivery::is_site;
 use cluster_directory::{
     AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, SetCatchAll as SetInDirectory, Target,
     Unresolved,
 };
+use delivery::is_site;
 use mail_model::{Level, Mailbox};
 
 use super::Node;
 use super::failure::{Fail, address, domain, new_address};
-use super::policy::ensure_level;
 
 pub(super) async fn list(node: Node, call: ListAliases) -> Result<Page<AliasRow>, Fail> {
     let after = call.after.as_deref().map(address).transpose()?;

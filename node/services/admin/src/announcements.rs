@@ -1,12 +1,12 @@
 //! Adds, lists and withdraws the announcements on the service page.
 
+use super::level::ensure_level;
 use cluster_config::admin::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
 use cluster_directory::{Announcement, Read};
 use mail_model::Level;
 
 use super::Node;
 use super::failure::Fail;
-use super::policy::ensure_level;
 
 pub(super) async fn add(node: Node, call: AddAnnouncement) -> Result<u64, Fail> {
     let text = call.text.trim().replace("\r\n", "\n");

@@ -1,12 +1,13 @@
 //! The cluster's backup: its destination, schedule and progress.
 
+use super::level::ensure_level;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use backup_archive::place::{Address, Credential, connect};
-use backup_archive::{Archive, ArchiveError, Label, Place, SealingKey};
 use backup::limits::{BACKUP_REACHED_WITHIN, BACKUP_READBACK_TIMEOUT};
 use backup::{Seen, Target, next_run_ms, without_absent_nodes, wrappers};
+use backup_archive::place::{Address, Credential, connect};
+use backup_archive::{Archive, ArchiveError, Label, Place, SealingKey};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::admin::{
@@ -21,7 +22,6 @@ use tokio::time::timeout;
 
 use super::Node;
 use super::failure::Fail;
-use super::policy::ensure_level;
 
 /// Reads the current backup state from the directory.
 pub(super) async fn seen(node: &Node) -> Result<Seen, Fail> {

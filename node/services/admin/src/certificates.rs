@@ -1,5 +1,6 @@
 //! The certificates that the cluster orders by ACME.
 
+use super::level::ensure_level;
 use cluster_config::admin::{CertificateRow, ListCertificates, RenewCertificates};
 use cluster_directory::Read;
 use cluster_directory::limits::ORDER_NAMES_MAX;
@@ -8,7 +9,6 @@ use mail_model::{Domain, Level};
 
 use super::Node;
 use super::failure::{Fail, domain};
-use super::policy::ensure_level;
 
 pub(super) async fn list(node: Node, _: ListCertificates) -> Result<Vec<CertificateRow>, Fail> {
     ensure_acme(&node).await?;

@@ -1,5 +1,6 @@
 //! Deleted mail that is retained for undelete (DESIGN M15). Administrators see senders and subjects, but no message text.
 
+use super::level::ensure_level;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -18,7 +19,6 @@ use mailstore::front::{DeletedFilter as Filter, DeletedSelection, ErrorClass, Fr
 use tokio::time::Instant;
 
 use super::failure::Fail;
-use super::policy::ensure_level;
 use super::{Node, accounts};
 use crate::limits::UNDELETE_STEPS_WITHIN;
 

@@ -1,12 +1,12 @@
 //! The keys that sign outgoing mail.
 
+use super::level::ensure_level;
 use cluster_config::admin::{DkimReport, GetDkim, RotateDkim};
 use cluster_directory::Read;
 use mail_model::Level;
 
 use super::Node;
 use super::failure::Fail;
-use super::policy::ensure_level;
 
 pub(super) async fn get(node: Node, _: GetDkim) -> Result<DkimReport, Fail> {
     let directory = &node.directory;

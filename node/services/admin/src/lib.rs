@@ -27,6 +27,7 @@ mod from_nodes;
 mod groups;
 mod grow;
 mod inventory;
+mod level;
 pub mod limits;
 mod lists;
 mod outward;

@@ -1,5 +1,6 @@
 //! The allow and deny lists.
 
+use super::level::ensure_level;
 use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 use cluster_directory::{Directory, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable, WhichLists};
 use mail_model::{AccountId, Level};
@@ -9,7 +10,6 @@ use screening::lists::{NotSet, Pattern, set_rule, shown_effect};
 use super::Node;
 use super::accounts::find;
 use super::failure::Fail;
-use super::policy::ensure_level;
 
 pub(super) async fn set(node: Node, call: SetRule) -> Result<String, Fail> {
     let owner = owner(&node, call.account.as_deref()).await?;

@@ -1,5 +1,6 @@
 //! Forwardings and per-account sending limits.
 
+use super::level::ensure_level;
 use cluster_config::admin::{Allowance, Done, ListOutward, OutwardRow, SetAllowance, SetForwarding};
 use cluster_directory::Read;
 use mail_model::Level;
@@ -8,7 +9,6 @@ use super::Node;
 use super::accounts::find;
 use super::aliases::{read_members, shown};
 use super::failure::Fail;
-use super::policy::ensure_level;
 
 pub(super) async fn forward(node: Node, call: SetForwarding) -> Result<Done, Fail> {
     ensure_level(&node, Level::MAIL_OUT).await?;
@@ -53,7 +53,8 @@ pub(super) async fn list(node: Node, _: ListOutward) -> Result<Vec<OutwardRow>, 
                 address: shown(&node, &cluster_directory::Target::Account(id)).await?,
                 forwarded_to,
                 keeps_copy: outward.keeps_copy,
-                allowance: allowance.map(|cluster_directory::Allowance { per_hour, per_day }| Allowance { per_hour, per_day }),
+                allowance: allowance
+                    .map(|cluster_directory::Allowance { per_hour, per_day }| Allowance { per_hour, per_day }),
             });
         }
     }

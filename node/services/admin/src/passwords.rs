@@ -1,5 +1,6 @@
 //! App passwords, and the accounts that lack keys for SCRAM.
 
+use super::level::ensure_level;
 use cluster_config::admin::{
     AppPasswordRow, Done, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScram,
 };
@@ -9,7 +10,6 @@ use mail_model::{AccountId, Level};
 use super::Node;
 use super::accounts::{find, row};
 use super::failure::Fail;
-use super::policy::ensure_level;
 
 pub(super) async fn list(node: Node, call: ListAppPasswords) -> Result<Vec<AppPasswordRow>, Fail> {
     let (_, account) = find(&node, &call.address).await?;

@@ -1,11 +1,12 @@
 //! Cluster-wide and per-domain policy.
 
+use super::level::ensure_level;
 use accounts::undelete_days;
 use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
 use cluster_config::limits::{UNDELETE_DAYS_MAX, UNDELIVERABLE_DAYS_MAX};
 use cluster_config::{Network, Networks};
-use delivery::undeliverable::Retention;
 use cluster_directory::{DirectoryCommand, PolicyChange as Change, Read, SetPolicy as SetInDirectory};
+use delivery::undeliverable::Retention;
 use mail_model::Level;
 use node_base::time_zone::look_up;
 
@@ -68,16 +69,6 @@ pub(super) async fn set(node: Node, call: SetPolicy) -> Result<Done, Fail> {
     node.directory.change(command).await?;
     tracing::info!(changes = ?call.changes, "policy changed");
     Ok(Done {})
-}
-
-/// Refuses a call that the cluster's level does not allow yet.
-pub(super) async fn ensure_level(node: &Node, level: Level) -> Result<(), Fail> {
-    if !level.is_first() && node.directory.level(Read::Fresh).await? < level {
-        return Err(Fail::refused(format_args!(
-            "this needs level {level}: holdfast upgrade finish brings it, and holdfast upgrade status says how to get there"
-        )));
-    }
-    Ok(())
 }
 
 /// Returns the name as tzdata spells it, or `None` for UTC, which needs no tzdata.

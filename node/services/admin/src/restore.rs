@@ -1,17 +1,17 @@
 //! Restores mail from an archive (DESIGN D31). Requests are validated as far as possible before a job starts.
 
+use super::level::ensure_level;
 use std::collections::BTreeMap;
 
+use backup::{Job, LiveArchive};
 use backup_archive::place::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
-use backup::{Job, LiveArchive};
 use cluster_config::admin::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
 use cluster_config::limits::RESTORED_DAYS_MAX;
 use mail_model::{Level, MailboxName};
 use mailstore::front::RestoreFilter;
 
 use super::failure::{Fail, address};
-use super::policy::ensure_level;
 use super::{Node, accounts};
 
 pub(super) async fn label(node: Node, call: GetLabel) -> Result<LabelRow, Fail> {

@@ -1,14 +1,14 @@
 //! Send-as rights, and the accounts that send without one.
 
+use super::level::ensure_level;
 use cluster_config::admin::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
-use delivery::is_send_as_host;
 use cluster_directory::{Read, SendAs, Sending, SetSendAs as SetInDirectory};
+use delivery::is_send_as_host;
 use mail_model::{AccountId, Address, Level};
 
 use super::Node;
 use super::accounts::find;
 use super::failure::{Fail, address, domain};
-use super::policy::ensure_level;
 
 pub(super) async fn set(node: Node, call: SetSendAs) -> Result<Done, Fail> {
     ensure_level(&node, Level::ACCOUNT_RULES).await?;

@@ -71,7 +71,8 @@ pub(super) async fn remove_shelf(node: Node, call: RemoveShelf) -> Result<Remova
     if !give_up {
         loss.ensure_none(&drain_first("shelf", &name))?;
     }
-    loss.accept(&node, cluster_directory::RemoveShelf { shelf, give_up }).await
+    loss.accept(&node, cluster_directory::RemoveShelf { shelf, give_up })
+        .await
 }
 
 /// `kind` is the command that drains it.

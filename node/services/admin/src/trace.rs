@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{Trace, TraceReply, TraceRow};
+use cluster_directory::Read;
 use delivery::log::limits::NAMES_WITHIN;
 use delivery::log::{DeliveryRecord, LoggedOutcome, Query};
-use cluster_directory::Read;
 use futures::future::join_all;
 use mail_model::{AccountId, MailboxId};
 use mailstore::front::Freshness;

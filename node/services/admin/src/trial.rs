@@ -8,7 +8,7 @@ use dkim::canonical::fields;
 use mail_message::{Author, Received, authors};
 use mail_model::{Address, Mailbox, ReversePath};
 use mailstore::DeliveryId;
-use net::connection::Peer;
+use net::peer::Peer;
 use screening::{Content, Envelope, Finding, Recipient, Scope, Verdict, verdicts};
 
 use super::Node;

@@ -4,6 +4,7 @@
 //! it does a fresh read and checks again if the record has changed. Every denial takes the same steps, so timing does not reveal
 //! whether a name exists. Tokens cannot be guessed, so the throttle does not count them.
 
+use super::error::LoginError;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::net::IpAddr;
@@ -50,41 +51,6 @@ pub(super) fn still_has(account: &Account, credential_version: u64, app_password
     // A version newer than the record was verified on a later read than this one.
     credential_version >= account.credential_version
         && app_password.is_none_or(|id| account.app_passwords.iter().any(|app| app.id == id))
-}
-
-/// Why a log-in failed.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LoginError {
-    /// Permanent: unknown name or wrong password. The client does not learn which.
-    #[error("name or password is wrong")]
-    Denied,
-    /// Permanent, with the reason for the log.
-    #[error("the token is not valid")]
-    BadToken(String),
-    /// Permanent: the client sees a different TLS session than the node, or was prevented from checking that.
-    #[error("the channel binding does not fit this connection")]
-    BadBinding,
-    /// Temporary: the node lacks the key of the token, and cannot ask the issuer.
-    #[error("the keys of the token's issuer cannot be fetched at the moment")]
-    NoIssuerKeys,
-    /// Permanent, until an administrator changes it. Returned only if the password is right.
-    #[error("the account is disabled")]
-    Disabled,
-    /// Temporary: the account is being created.
-    #[error("the account is not ready yet")]
-    NotReady,
-    /// Temporary: too many passwords are being checked.
-    #[error("the server is busy checking passwords")]
-    Busy,
-    /// Temporary: the password was not checked, because too many from this network were wrong.
-    #[error("too many wrong passwords from this network, try again tomorrow or from another one")]
-    Stopped,
-    /// Temporary: the password is right, but the account has all the connections that it may have.
-    #[error("this account has too many connections, close some of them")]
-    TooManyConnections,
-    /// Temporary: the directory cannot confirm a denial.
-    #[error(transparent)]
-    Unavailable(#[from] Unavailable),
 }
 
 impl LoginError {

@@ -10,23 +10,21 @@ mod keys;
 #[cfg(test)]
 mod tests;
 
+use super::error::LoginError;
 use std::sync::Arc;
 
 use cluster_config::{KeySource, OauthConfig};
 use jsonwebtoken::errors::ErrorKind;
 use jsonwebtoken::{AlgorithmFamily, Header, Validation};
 use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
-use node_base::worker::Worker;
 use serde_json::{Value, json};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout};
 
 use self::keys::Key;
-use super::authenticator::LoginError;
 use super::limits::{
     ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_EVERY, ISSUER_KEYS_TRIED_MAX, ISSUER_KEYS_WITHIN, TOKEN_CLOCK_SLACK_S,
 };
-use crate::Authenticator;
 
 /// Validates tokens, and caches the issuer's public keys.
 pub struct Issuer {
@@ -151,8 +149,13 @@ impl Issuer {
         name.map(str::to_owned).ok_or_else(missing)
     }
 
+    /// Whether the last fetch of the keys succeeded.
+    pub(super) fn has_current_keys(&self) -> bool {
+        self.known.borrow().is_current
+    }
+
     /// Fetches the keys. If a fetch began recently, waits for that one instead. Cancel safe.
-    async fn refresh(&self) {
+    pub(super) async fn refresh(&self) {
         let _turn = self.turn.acquire().await;
         let asked = self.known.borrow().asked;
         if asked.is_some_and(|asked| asked.elapsed() < ISSUER_KEYS_AGAIN_AFTER) {
@@ -176,25 +179,5 @@ impl Issuer {
                 }
             }
         });
-    }
-}
-
-/// Refreshes the keys periodically, which also drops those that the issuer has withdrawn.
-pub struct IssuerWatch(pub Arc<Authenticator>);
-
-impl Worker for IssuerWatch {
-    const NAME: &'static str = "issuer-keys";
-
-    async fn work(&self) {
-        while let Some(issuer) = self.0.issuer() {
-            issuer.refresh().await;
-            let is_current = issuer.known.borrow().is_current;
-            sleep(if is_current {
-                ISSUER_KEYS_EVERY
-            } else {
-                ISSUER_KEYS_AGAIN_AFTER
-            })
-            .await;
-        }
     }
 }

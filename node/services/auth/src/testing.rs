@@ -1,5 +1,6 @@
 //! Test support for authentication: an in-memory directory with one account.
 
+use super::error::LoginError;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -13,7 +14,8 @@ use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use serde_json::{Value, json};
 
-use super::authenticator::{Authenticator, LoggedIn, LoginError};
+use super::authenticator::Authenticator;
+use super::authenticator::LoggedIn;
 
 pub const HOME: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 pub const TRAIN: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));

@@ -96,7 +96,9 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
             groups,
         },
         losses,
-        first_replica: ReplicaId(topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::NUMBERS_SKIPPED)),
+        first_replica: ReplicaId(
+            topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::NUMBERS_SKIPPED),
+        ),
     })
 }
 

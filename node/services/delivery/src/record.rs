@@ -5,7 +5,7 @@ use mail_model::{ForwardPath, ReversePath};
 use mailstore::DeliveryId;
 use mailstore::command::Enqueued;
 use mailstore::front::Accepted;
-use net::connection::Peer;
+use net::peer::Peer;
 use node_base::clock::now_ms;
 use screening::Verdict;
 

@@ -5,11 +5,11 @@
 //! - Junk leaves for another site only if it can be neither kept here nor refused.
 //! - What a person's own list denies or calls Junk is never forwarded by that person's account.
 
+use net::peer::Peer;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
 use mail_model::GroupId;
-use net::connection::Peer;
 use screening::{ContentWriter, Disposition, Envelope, Finding, Recipient, Verdict, verdicts};
 
 use super::record::MessageInfo;
@@ -175,13 +175,4 @@ fn refusal(verdict: &Verdict) -> Option<Refusal> {
         Disposition::Deferred => Some(Refusal::Unscreened),
         Disposition::Refused(ground) => Some(Refusal::Screened(ground)),
     }
-}
-
-/// Merges the replies for the remaining recipients with the refusals from [`Transaction::screen`], in order.
-pub(super) fn with_refusals(answers: Vec<Answer>, refusals: &[Option<Refusal>]) -> Vec<Answer> {
-    let mut answers = answers.into_iter();
-    let answer = |refusal: &Option<Refusal>| refusal.map(Answer::Refused).or_else(|| answers.next());
-    let mut all = Vec::from_iter(refusals.iter().filter_map(answer));
-    all.extend(answers);
-    all
 }

@@ -2,7 +2,7 @@
 
 use mail_message::{Received, delivered_to_field, return_path_field};
 use mail_model::{Address, InternalDate};
-use net::connection::Peer;
+use net::peer::Peer;
 use screening::Verdict;
 
 use super::Transaction;
@@ -29,7 +29,12 @@ impl Transaction {
     }
 
     /// Builds all trace headers for one account, as complete lines. `received` is the field of [`Self::received`].
-    pub(super) fn prefix(&self, received: &str, account: &cluster_directory::Recipient, verdict: Option<&Verdict>) -> Vec<u8> {
+    pub(super) fn prefix(
+        &self,
+        received: &str,
+        account: &cluster_directory::Recipient,
+        verdict: Option<&Verdict>,
+    ) -> Vec<u8> {
         let mut prefix = return_path_field(&self.sender);
         prefix.push_str(&delivered_to_field(&delivered_to(account)));
         prefix.extend(verdict.map(|verdict| verdict.fields.as_str()));

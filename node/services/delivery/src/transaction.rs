@@ -1,5 +1,6 @@
 //! A mail transaction: the steps for one message, from an accepted sender to the last reply.
 
+use net::peer::Peer;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -8,7 +9,6 @@ use mail_model::{AccountId, ForwardPath, GroupId, Level, MessageDsn, RecipientDs
 use mailstore::DeliveryId;
 use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
 use mailstore::limits::OUTBOUND_RECIPIENTS_MAX;
-use net::connection::Peer;
 use node_base::clock::now_ms;
 use screening::{Disposition, Pending, Verdict};
 use tokio::time::{Instant, timeout_at};
@@ -19,7 +19,6 @@ use super::outcome::{Failure, Outcome};
 use super::place::place;
 use super::record::{MessageInfo, text_of};
 use super::resolve::{Destination, has_members_elsewhere};
-use super::screen::with_refusals;
 use super::sender::check_authors;
 use super::submission::Submission;
 use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
@@ -435,4 +434,13 @@ impl Transaction {
             });
         Ok((delivery, recipients.collect()))
     }
+}
+
+/// Merges the replies for the remaining recipients with the refusals from [`Transaction::screen`], in order.
+fn with_refusals(answers: Vec<Answer>, refusals: &[Option<Refusal>]) -> Vec<Answer> {
+    let mut answers = answers.into_iter();
+    let answer = |refusal: &Option<Refusal>| refusal.map(Answer::Refused).or_else(|| answers.next());
+    let mut all = Vec::from_iter(refusals.iter().filter_map(answer));
+    all.extend(answers);
+    all
 }

@@ -4,6 +4,7 @@
 //! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::MAIL_OUT`] on.
 //! - A client names recipients elsewhere only as a [`Relayer`]. Nothing in an address or a message makes it one.
 
+use net::peer::Peer;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,7 +13,6 @@ use cluster_config::{Networks, OutboundConfig};
 use cluster_directory::{Allowance, Directory, Read, Unavailable};
 use mail_model::{AccountId, Domain, GroupId, Host, Level, Mailbox, NodeId, ReversePath};
 use mailstore::record::StoredSender;
-use net::connection::Peer;
 use node_base::clock::now_ms;
 use tokio::sync::watch;
 use tokio::time::timeout;

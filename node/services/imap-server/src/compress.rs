@@ -18,7 +18,7 @@ impl Session {
                 "the connection is compressed already",
             ));
         }
-        let Some(place) = self.context.budgets.compressed.take() else {
+        let Some(place) = self.context.mail.budgets.compressed.take() else {
             return Err(self.refusal(Reached::CompressedConnections, "too many connections are compressed"));
         };
         self.complete(tag, Ok(Done::new("begin to compress")))?;

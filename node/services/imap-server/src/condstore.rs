@@ -3,10 +3,13 @@
 //! Invariant: a client may store the highest MODSEQ in a command's response, unless the response has a HIGHESTMODSEQ. Every
 //! change up to the stored value has been reported, so the client can resume from it on any node.
 
+use super::selected::Tracking;
+use imap_wire::Command;
+use imap_wire::Numbering;
 use imap_wire::command::{FetchItem, Qresync};
 use imap_wire::response::{Code, Status, write_untagged};
-use imap_wire::{Command, NumberRanges, Numbering};
 use mail_model::ModSeq;
+use mail_model::NumberRanges;
 use mailstore::{Account, UidSet};
 
 use super::error::Failure;
@@ -14,17 +17,6 @@ use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::{Selected, send_vanished};
 use super::selection::positions_in;
 use super::session::Session;
-
-/// The extension that the client has enabled. It never decreases.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Tracking {
-    /// Nothing.
-    Off,
-    /// CONDSTORE: new flags come with UID and MODSEQ.
-    Condstore,
-    /// QRESYNC: besides, VANISHED takes the place of EXPUNGE.
-    Qresync,
-}
 
 impl Session {
     pub(super) fn offers_condstore(&self) -> bool {

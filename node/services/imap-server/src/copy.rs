@@ -1,39 +1,46 @@
 //! COPY (RFC 3501, section 6.4.7; COPYUID, RFC 4315): all messages or none.
 
+use super::progress::ProgressLines;
 use imap_wire::Numbering;
 use imap_wire::command::CopyCommand;
 use imap_wire::response::Code;
 use mail_model::{MailboxId, MailboxName, Uid};
 use mail_session::channel::Channel;
+use mailbox::Transfer;
+use mailbox::rows::uids;
 use mailstore::front::Freshness;
 use mailstore::{Account, Rejection};
 
 use super::error::Failure;
 use super::outcome::{CommandResult, CopyUid, Done, DoneCode};
 use super::selected::{Selected, UpdateMode};
-use super::selection::{positions, uids};
 use super::session::Session;
 
 impl Session {
     pub(super) async fn copy(&mut self, command: CopyCommand) -> CommandResult {
         let account = self.account()?.clone();
-        let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
+        let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         let channel = &mut self.channel;
         let telling = UpdateMode::during(command.numbering);
         let (uids, target) = named(selected, channel, command).await?;
-        match account.copy(selected.view.mailbox(), &uids, target).await {
+        let transfer = Transfer {
+            account: &account,
+            source: selected.view.mailbox(),
+            uids: &uids,
+            target,
+        };
+        let mut progress = ProgressLines::new(channel, &selected.view, &self.context);
+        match self.context.mail.copy(transfer, &mut progress).await {
             Ok(copied) => {
                 selected.changed(target);
-                self.context
-                    .screening
-                    .note_move(&account, selected.view.mailbox(), target, &copied);
                 let code = CopyUid::new(&copied).map_or(DoneCode::None, DoneCode::CopyUid);
                 Ok(Done::with(code, "copied"))
             }
             Err(error) => {
+                let failure = progress.failure(error, Failure::of_target);
                 // The mailbox that is missing may be the selected one.
                 selected.try_report_updates(channel, telling).await?;
-                Err(Failure::of_target(error))
+                Err(failure)
             }
         }
     }
@@ -52,7 +59,7 @@ pub(super) async fn named(
         selected.tell(channel, Freshness::Seen, UpdateMode::NO_EXPUNGES).await?;
     }
     let view = &selected.view;
-    let uids = uids(view, &positions(selected, command.numbering, &command.set)?);
+    let uids = uids(view, &selected.positions(command.numbering, &command.set)?);
     if command.numbering == Numbering::Sequence && uids.iter().any(|uid| view.is_held_back(*uid)) {
         return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
     }

@@ -4,8 +4,8 @@
 use imap_wire::command::Enable;
 use imap_wire::response::write_enabled;
 
-use super::condstore::Tracking;
 use super::outcome::{CommandResult, Done};
+use super::selected::Tracking;
 use super::session::Session;
 
 impl Session {

@@ -51,6 +51,9 @@ impl End {
 }
 
 impl Failure {
+    /// A command that needs a selected mailbox came without one.
+    pub(super) const NOT_SELECTED: Self = Self::Bad("no mailbox is selected");
+
     /// NO with a code.
     pub(super) fn no(code: Code<'static>, text: impl Into<Cow<'static, str>>) -> Self {
         Self::No(Some(code), text.into())

@@ -7,13 +7,12 @@ use mailstore::front::Freshness;
 use super::error::Failure;
 use super::outcome::CommandResult;
 use super::selected::{Selected, UpdateMode};
-use super::selection::ranges;
 use super::session::Session;
 
 impl Session {
     /// Expunges the messages with `\Deleted`, whichever session set it. `set` restricts this to some UIDs.
     pub(super) async fn expunge(&mut self, set: Option<&SequenceSet>) -> CommandResult {
-        let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
+        let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         if !selected.is_writable() {
             return Err(Failure::read_only());
         }
@@ -34,7 +33,7 @@ impl Session {
 
 /// The UIDs in the view that have `\Deleted`.
 pub(super) fn deleted(selected: &Selected, set: Option<&SequenceSet>) -> Vec<Uid> {
-    let wanted = set.map(|set| ranges(selected, Numbering::Uid, set));
+    let wanted = set.map(|set| selected.ranges(Numbering::Uid, set));
     let entries = selected.view.entries().iter().filter(|entry| {
         let is_wanted = wanted.as_ref().is_none_or(|wanted| wanted.contains(entry.uid.get()));
         is_wanted && entry.flags.contains(SystemFlags::DELETED)

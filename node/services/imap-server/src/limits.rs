@@ -59,55 +59,17 @@ pub const BINARY_BYTES_KEPT: usize = 1 << 20;
 pub const BINARY_STEP_BYTES: usize = 16 << 10;
 /// Encoded bytes between the positions in a part at which a session can resume decoding, in any order.
 pub const BINARY_CHECKPOINT_BYTES: u64 = 256 << 10;
-/// Fewest messages that a command reads on a miss in the header field cache, so that small gaps share a query.
-pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
 /// Literals from this size on are sent from where they are, without being copied into the output buffer.
 pub const SENT_IN_PLACE_BYTES: usize = 8 << 10;
-
-/// A page of rows is read as one range when it holds at most so many messages per message that is wanted.
-pub const ROWS_READ_PER_WANTED: usize = 8;
-
-/// Messages whose flags are processed before the task yields.
-pub const MESSAGES_PER_TURN: usize = 4_096;
 
 /// Mailbox names that are matched against a pattern before the task yields.
 pub const NAMES_PER_TURN: usize = 16;
 
-/// How long one SEARCH may take; then `NO [LIMIT]`. It reads some gigabytes of text in that time.
-pub const SEARCH_WITHIN: Duration = Duration::from_secs(10 * 60);
-/// Interval between progress lines of a long SEARCH. Shorter than the timeouts of clients and NAT routers.
-pub const SEARCH_PROGRESS: Duration = Duration::from_secs(15);
-/// Strings of one SEARCH that are looked for in messages: each costs time for every octet read.
-pub const SEARCH_STRINGS_MAX: usize = 64;
-/// Bytes of chosen header fields that SEARCH keeps of one message.
-pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
-/// Octets that SEARCH scans before the task yields: less than a millisecond.
-pub const SEARCH_BYTES_PER_TURN: usize = 64 << 10;
-
-/// Bytes of a subject or name that SORT compares.
-pub const SORT_TEXT_BYTES_MAX: usize = 256;
-/// Bytes that one SORT may hold; then `NO [LIMIT]`. That is enough for the dates of a full mailbox, or 500,000 usual subjects.
-pub const SORT_BYTES_MAX: usize = 64 << 20;
-/// Messages of one THREAD; then `NO [LIMIT]`. Each takes about 150 bytes.
-pub const THREAD_MESSAGES_MAX: usize = 500_000;
-/// Messages that THREAD knows only from references. References to further ones are ignored.
-pub const THREAD_MISSING_MAX: usize = 250_000;
-/// Steps that one THREAD spends on loop detection. A link that needs more is not made. Only forged references need many.
-pub const THREAD_STEPS_MAX: usize = 20_000_000;
-
 /// How long a client may take for the message of one APPEND: as long as over SMTP.
-pub const APPEND_WITHIN: Duration = smtp_wire::limits::MESSAGE_TIMEOUT;
+pub const APPEND_WITHIN: Duration = Duration::from_hours(6);
 /// Timeout for all further messages of the same command together. It expires before the idle upload of the first one is swept.
 pub const MULTIAPPEND_WITHIN: Duration = Duration::from_mins(45);
 
-/// SORT, THREAD, COPY and MOVE of more messages than this are heavy commands.
-pub const LIGHT_MESSAGES_MAX: usize = 1_000;
-/// How long a heavy command waits for a permit; then `NO [UNAVAILABLE]`.
-pub const TURN_WITHIN: Duration = Duration::from_mins(5);
-/// How often it checks meanwhile whether its session has to end.
-pub const TURN_CHECKED_EVERY: Duration = Duration::from_secs(1);
-
-const _: () = assert!(TURN_WITHIN.as_secs() < SEARCH_WITHIN.as_secs());
 const _: () = assert!(OUTPUT_KEEP_BYTES <= OUTPUT_BYTES);
 const _: () = assert!(SENT_IN_PLACE_BYTES <= OUTPUT_BYTES);
 const _: () = assert!(WRITE_BYTES >= OUTPUT_BYTES, "a full buffer is one write");
@@ -115,8 +77,7 @@ const _: () = assert!(READ_BYTES_QUIET <= READ_BYTES_BUSY && READ_BYTES_QUIET <=
 const _: () = assert!(WRITE_WITHIN.as_secs() < AUTOLOGOUT.as_secs());
 const _: () = assert!(WRITE_WITHIN.as_secs() > IDLE_KEEPALIVE.as_secs());
 const _: () = assert!(TLS_HANDSHAKE_WITHIN.as_secs() <= AUTOLOGOUT_BEFORE_LOGIN.as_secs());
-const _: () = assert!(SEARCH_PROGRESS.as_secs() < SEARCH_WITHIN.as_secs());
-const _: () = assert!(SEARCH_WITHIN.as_secs() < AUTOLOGOUT.as_secs());
+const _: () = assert!(mailbox::limits::SEARCH_WITHIN.as_secs() < AUTOLOGOUT.as_secs());
 const _: () = assert!(SEARCH_KEY_BYTES_MAX <= LITERAL_BYTES_MAX);
 const _: () = assert!(APPEND_WITHIN.as_secs() > AUTOLOGOUT.as_secs());
 const _: () = assert!(MULTIAPPEND_WITHIN.as_millis() < UPLOAD_IDLE_MS as u128);
@@ -125,11 +86,9 @@ const _: () = assert!(SETMETADATA_BYTES_MAX + 2 * LINE_BYTES_MAX <= replication:
 const _: () = assert!(APPEND_MESSAGES_MAX <= MESSAGES_PER_APPEND);
 
 mail_model::limits_table!("node: imap":
-    OUTPUT_BYTES, OUTPUT_KEEP_BYTES, WRITE_BYTES, WRITE_WITHIN, READ_BYTES_QUIET, READ_BYTES_IDLE, READ_BYTES_BUSY, IDLE_RETRY,
-    TLS_HANDSHAKE_WITHIN, LOGIN_WITHIN, LOGIN_FAILURES_MAX, SMALL_MESSAGE_BYTES, BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE,
-    MESSAGES_READ_AHEAD, FILTERED_BYTES_KEPT, SENT_IN_PLACE_BYTES, ROWS_READ_PER_WANTED, MESSAGES_PER_TURN, NAMES_PER_TURN,
-    SEARCH_WITHIN, SEARCH_PROGRESS, SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, APPEND_WITHIN,
-    MULTIAPPEND_WITHIN, LIGHT_MESSAGES_MAX, TURN_WITHIN, TURN_CHECKED_EVERY, FIELDS_READ_MESSAGES_MIN,
-    BINARY_BYTES_KEPT, BINARY_STEP_BYTES, BINARY_CHECKPOINT_BYTES,
-    SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX, THREAD_MISSING_MAX, THREAD_STEPS_MAX, NOTIFIED_MESSAGES_MAX,
+    OUTPUT_BYTES, OUTPUT_KEEP_BYTES, WRITE_BYTES, WRITE_WITHIN, READ_BYTES_QUIET, READ_BYTES_IDLE, READ_BYTES_BUSY,
+    IDLE_RETRY, TLS_HANDSHAKE_WITHIN, LOGIN_WITHIN, LOGIN_FAILURES_MAX, SMALL_MESSAGE_BYTES, BATCH_BYTES,
+    BATCH_MESSAGES, BATCHES_AT_ONCE, MESSAGES_READ_AHEAD, FILTERED_BYTES_KEPT, SENT_IN_PLACE_BYTES, NAMES_PER_TURN,
+    APPEND_WITHIN, MULTIAPPEND_WITHIN, BINARY_BYTES_KEPT, BINARY_STEP_BYTES, BINARY_CHECKPOINT_BYTES,
+    NOTIFIED_MESSAGES_MAX,
 );

@@ -1,9 +1,11 @@
 //! MOVE (RFC 6851): COPYUID first, then the messages go from here, then OK. Each message is in one of the two mailboxes
 //! at every instant.
 
+use super::progress::ProgressLines;
 use imap_wire::Numbering;
 use imap_wire::command::CopyCommand;
 use imap_wire::response::{Status, write_untagged};
+use mailbox::Transfer;
 
 use super::copy::named;
 use super::error::Failure;
@@ -14,7 +16,7 @@ use super::session::Session;
 impl Session {
     pub(super) async fn move_messages(&mut self, command: CopyCommand) -> CommandResult {
         let account = self.account()?.clone();
-        let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
+        let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         if !selected.is_writable() {
             return Err(Failure::read_only());
         }
@@ -24,22 +26,24 @@ impl Session {
         };
         let channel = &mut self.channel;
         let (uids, target) = named(selected, channel, command).await?;
-        // Entries before a failed one have moved their messages, so report those too.
-        let (moved, error) = match account.move_messages(selected.view.mailbox(), &uids, target).await {
-            Ok(moved) => (moved, None),
-            Err((moved, error)) => (moved, Some(error)),
+        let transfer = Transfer {
+            account: &account,
+            source: selected.view.mailbox(),
+            uids: &uids,
+            target,
         };
-        self.context
-            .screening
-            .note_move(&account, selected.view.mailbox(), target, &moved);
+        let mut progress = ProgressLines::new(channel, &selected.view, &self.context);
+        // Batches before a failed one have moved their messages, so report those too.
+        let (moved, error) = self.context.mail.move_messages(transfer, &mut progress).await;
+        let failure = error.map(|error| progress.failure(error, Failure::of_target));
         if let Some(copy) = CopyUid::new(&moved) {
             let text = "they are there now";
             write_untagged(&mut channel.out, Status::Ok, Some(&copy.code()), text);
         }
         // The mailbox that is missing may be the selected one: then this ends the session.
         selected.try_report_updates(channel, telling).await?;
-        if let Some(error) = error {
-            return Err(Failure::of_target(error));
+        if let Some(failure) = failure {
+            return Err(failure);
         }
         Ok(selected.expunged("moved"))
     }

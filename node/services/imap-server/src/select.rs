@@ -6,11 +6,11 @@ use imap_wire::{GivenName, SessionState};
 use mail_model::Uid;
 use mailstore::front::SelectMode;
 
-use super::condstore::Tracking;
 use super::error::Failure;
 use super::list::write_listing;
 use super::outcome::{CommandResult, Done, DoneCode};
 use super::selected::Selected;
+use super::selected::Tracking;
 use super::session::Session;
 
 impl Session {
@@ -40,7 +40,7 @@ impl Session {
     async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
         self.leave_for_next();
         let GivenName { name, spelling } = command.mailbox;
-        let (account, zone) = (self.account()?, self.context.zone.clone());
+        let (account, zone) = (self.account()?, self.context.mail.zone.clone());
         let mut selected = Selected::open(account, name.clone(), mode, zone, self.is_rev2).await?;
         let listing = match self.is_rev2 {
             true => Some(account.listing(&name).await?),

@@ -4,9 +4,12 @@
 //! - The feed starts before the view is opened, so no change is missed.
 //! - A failed sync is retried: `stale` stays set until one succeeds.
 
+use super::selection::numbers;
 use bytes::BytesMut;
+use imap_wire::Numbering;
+use imap_wire::SequenceSet;
 use imap_wire::response::{self, Code, FetchReply, Status};
-use imap_wire::{NumberRanges, Numbering};
+use mail_model::NumberRanges;
 use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, SeqNum, SystemFlags, Uid};
 use mail_session::channel::Channel;
 use mailstore::Account;
@@ -16,10 +19,20 @@ use mailstore::front::{
 use mailstore::limits::KEYWORDS_PER_MAILBOX;
 use node_base::time_zone::ClusterZone;
 
-use super::condstore::Tracking;
 use super::error::{End, Failure};
-use super::rows::modseqs;
 use super::selection::{positions_in, ranges_of, seq_at};
+use mailbox::rows::modseqs;
+
+/// The extension that the client has enabled. It never decreases.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tracking {
+    /// Nothing.
+    Off,
+    /// CONDSTORE: new flags come with UID and MODSEQ.
+    Condstore,
+    /// QRESYNC: besides, VANISHED takes the place of EXPUNGE.
+    Qresync,
+}
 
 /// A session's state for its selected mailbox.
 pub(super) struct Selected {
@@ -85,6 +98,30 @@ impl UpdateMode {
 }
 
 impl Selected {
+    /// The positions in `view.entries()` of the messages that `set` names. In an empty mailbox `1:*`, which many clients
+    /// send without looking, names nothing.
+    pub(super) fn positions(&self, numbering: Numbering, set: &SequenceSet) -> Result<Vec<usize>, Failure> {
+        let view = &self.view;
+        if numbering == Numbering::Sequence && !set.is_within(view.exists()) && !set.needs_no_count() {
+            return Err(Failure::Bad("there is no message of such a number"));
+        }
+        Ok(positions_in(view.entries(), numbering, &self.ranges(numbering, set)))
+    }
+
+    /// The numbers that `set` names, with `*` put in. `$` names the same messages in either numbering (RFC 5182, section 2.1).
+    pub(super) fn ranges(&self, numbering: Numbering, set: &SequenceSet) -> NumberRanges {
+        let Self { view, saved, .. } = self;
+        match numbering {
+            Numbering::Uid if set.is_saved() => saved.clone(),
+            Numbering::Sequence if set.is_saved() => {
+                let positions = positions_in(view.entries(), Numbering::Uid, saved);
+                ranges_of(numbers(view, numbering, &positions))
+            }
+            Numbering::Sequence => set.resolve(view.exists()),
+            Numbering::Uid => set.resolve(view.entries().last().map_or(0, |last| last.uid.get())),
+        }
+    }
+
     /// Opens a mailbox.
     pub(super) async fn open(
         account: &Account,

@@ -2,42 +2,13 @@
 //!
 //! A sequence number that the client cannot have seen is an error. A missing UID is not.
 
+use mail_model::NumberRanges;
 use std::num::NonZeroU32;
 use std::ops::RangeInclusive;
 
-use imap_wire::{NumberRanges, Numbering, SequenceSet};
-use mail_model::{SeqNum, Uid};
+use imap_wire::Numbering;
+use mail_model::SeqNum;
 use mailstore::front::{MailboxView, MessageList};
-
-use super::error::Failure;
-use super::selected::Selected;
-
-/// The positions in `view.entries()` of the messages that `set` names. In an empty mailbox `1:*`, which many clients
-/// send without looking, names nothing.
-pub(super) fn positions(selected: &Selected, numbering: Numbering, set: &SequenceSet) -> Result<Vec<usize>, Failure> {
-    let view = &selected.view;
-    if numbering == Numbering::Sequence && !set.is_within(view.exists()) && !set.needs_no_count() {
-        return Err(Failure::Bad("there is no message of such a number"));
-    }
-    Ok(positions_in(
-        view.entries(),
-        numbering,
-        &ranges(selected, numbering, set),
-    ))
-}
-
-/// The numbers that `set` names, with `*` put in. `$` names the same messages in either numbering (RFC 5182, section 2.1).
-pub(super) fn ranges(Selected { view, saved, .. }: &Selected, numbering: Numbering, set: &SequenceSet) -> NumberRanges {
-    match numbering {
-        Numbering::Uid if set.is_saved() => saved.clone(),
-        Numbering::Sequence if set.is_saved() => {
-            let positions = positions_in(view.entries(), Numbering::Uid, saved);
-            ranges_of(numbers(view, numbering, &positions))
-        }
-        Numbering::Sequence => set.resolve(view.exists()),
-        Numbering::Uid => set.resolve(view.entries().last().map_or(0, |last| last.uid.get())),
-    }
-}
 
 /// Single numbers as ranges.
 pub(super) fn ranges_of(numbers: impl IntoIterator<Item = u32>) -> NumberRanges {
@@ -71,13 +42,6 @@ pub(super) fn positions_in(entries: &MessageList, numbering: Numbering, ranges: 
         }
     };
     ranges.iter().flat_map(of_range).collect()
-}
-
-/// The UIDs at some positions.
-pub(super) fn uids(view: &MailboxView, positions: &[usize]) -> Vec<Uid> {
-    let entries = view.entries();
-    let found = positions.iter().filter_map(|at| entries.get(*at));
-    found.map(|entry| entry.uid).collect()
 }
 
 /// The number of the message at a position.

@@ -7,26 +7,27 @@ use imap_wire::Numbering;
 use imap_wire::command::{Store, StoreAction};
 use mail_model::{Keyword, ModSeq, SystemFlags, Uid};
 use mail_session::channel::Channel;
+use mailbox::limits::MESSAGES_PER_TURN;
+use mailbox::rows::uids;
 use mailstore::command::StoreMode;
 use mailstore::front::{Freshness, MailboxView, MessageList, Update, Updates, ViewEntry};
 use mailstore::record::KeywordBits;
 
-use super::condstore::Tracking;
 use super::error::{End, Failure};
-use super::limits::MESSAGES_PER_TURN;
 use super::outcome::{CommandResult, Done, DoneCode};
+use super::selected::Tracking;
 use super::selected::{Selected, UpdateMode};
-use super::selection::{numbers, positions, uids};
+use super::selection::numbers;
 use super::session::Session;
 
 impl Session {
     pub(super) async fn store(&mut self, mut command: Store) -> CommandResult {
-        let selected = self.selected.as_mut().ok_or(Failure::Bad("no mailbox is selected"))?;
+        let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         if !selected.is_writable() {
             return Err(Failure::read_only());
         }
         let view = &selected.view;
-        let uids = uids(view, &positions(selected, command.numbering, &command.set)?);
+        let uids = uids(view, &selected.positions(command.numbering, &command.set)?);
         let telling = UpdateMode::during(command.numbering);
         if let Some(since) = command.unchanged_since {
             return Box::pin(self.store_unchanged(command, &uids, since)).await;

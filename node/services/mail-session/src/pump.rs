@@ -147,7 +147,7 @@ mod tests {
     use std::net::Ipv4Addr;
     use std::time::Duration;
 
-    use net::connection::Peer;
+    use net::peer::Peer;
     use node_testing::transcript::{Client, pair};
     use pop3_wire::Maildrop;
     use smtp_wire::{AuthPolicy, Profile};

@@ -1,5 +1,6 @@
 //! Accepts connections on one port until the node stops.
 
+use crate::peer::Peer;
 use std::io::{self, Write};
 use std::net::SocketAddr;
 
@@ -7,7 +8,6 @@ use tokio::net::{TcpListener, TcpStream, UnixListener, UnixStream};
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::connection::Peer;
 use crate::limits::ACCEPT_PAUSE;
 use crate::unix::SocketFile;
 

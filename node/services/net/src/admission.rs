@@ -15,6 +15,7 @@
 #[cfg(test)]
 mod tests;
 
+use crate::peer::Peer;
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -23,7 +24,6 @@ use cluster_config::{ClusterConfig, Networks};
 use mail_model::AccountId;
 
 use crate::budget::{Client, Payer, Rate};
-use crate::connection::Peer;
 use crate::cut::{Cuttable, Cutter};
 use crate::limits::{
     ACCOUNT_CONNECTIONS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ADMIN_CONNECTIONS_MAX,

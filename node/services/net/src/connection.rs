@@ -8,6 +8,7 @@ mod binding;
 mod ending;
 pub mod limits;
 
+use crate::peer::Peer;
 use std::future::poll_fn;
 use std::io;
 use std::net::IpAddr;
@@ -30,26 +31,6 @@ pub use ending::{OnSocket, Socket};
 trait Duplex: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
 
 impl<S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
-
-/// The remote end of a connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Peer {
-    /// A client over TCP.
-    Ip(IpAddr),
-    /// A process of this machine, over a unix socket.
-    Local,
-}
-
-impl Peer {
-    /// The address by which limits count the client; a unix socket counts as loopback.
-    #[must_use]
-    pub fn ip(self) -> IpAddr {
-        match self {
-            Self::Ip(ip) => ip.to_canonical(),
-            Self::Local => IpAddr::from([127, 0, 0, 1]),
-        }
-    }
-}
 
 /// A client connection with optional TLS.
 pub struct Connection {

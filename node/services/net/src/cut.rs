@@ -9,8 +9,6 @@ use std::task::{Context, Poll};
 use futures::task::AtomicWaker;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use crate::connection::{OnSocket, Socket};
-
 /// Aborts one stream.
 #[derive(Default)]
 pub struct Cutter {
@@ -42,12 +40,6 @@ impl Cutter {
 pub struct Cuttable<S> {
     pub stream: S,
     pub(crate) cutter: Arc<Cutter>,
-}
-
-impl<S: OnSocket> OnSocket for Cuttable<S> {
-    fn socket(&self) -> Option<Socket<'_>> {
-        self.stream.socket()
-    }
 }
 
 impl<S: AsyncRead + Unpin> AsyncRead for Cuttable<S> {

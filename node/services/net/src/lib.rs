@@ -11,6 +11,7 @@ pub mod connection;
 pub mod cut;
 pub mod http;
 pub mod limits;
+pub mod peer;
 pub mod proxy;
 pub mod refusals;
 pub mod resolver;

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use auth::{Access, Authenticator};
 use cluster_config::{DkimConfig, InboundConfig, Networks, OutboundConfig};
+use cluster_directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
 use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
-use cluster_directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
 use dkim::Dkim;
 use mail_model::{Address, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use mail_session::SessionContext;

@@ -4,11 +4,12 @@
 //! - `C= text` sends octets without an end of line, `\r`, `\n` and `\0` written so.
 //! - `S# number` skips so many lines; `S!` expects that the session has ended.
 
+use net::peer::Peer;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use net::connection::{Connection, Peer};
+use net::connection::Connection;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName};
 use rustls::{ClientConfig, RootCertStore, ServerConfig, SupportedProtocolVersion};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};

@@ -2,6 +2,7 @@
 //!
 //! Invariant: all queue runners share [`CLAIMED_RECIPIENTS_MAX`] permits, in FIFO order.
 
+use super::context::OutboundContext;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -22,21 +23,6 @@ use super::courier::SmtpClient;
 use super::limits::{CLAIMED_RECIPIENTS_MAX, CLAIMS_END_WITHIN, COUNTED_EVERY, NOTICES_AT_ONCE, ROSTER_EVERY};
 use super::post::{NodeOutboundEnv, OutboundEnv};
 use super::shift::QueueRunner;
-
-/// The state that the queue runners of a node share.
-pub(super) struct OutboundContext<P> {
-    pub(super) post: P,
-    pub(super) notifier: Notifier,
-    pub(super) delivery_log: DeliveryLog,
-    pub(super) settings: Settings,
-    pub(super) zone: ClusterZone,
-    /// Turns true when the node stops.
-    pub(super) stopping: watch::Receiver<bool>,
-    /// One permit for each recipient under a claim.
-    pub(super) places: Arc<Semaphore>,
-    /// One permit for each DSN that is being written.
-    pub(super) desks: Semaphore,
-}
 
 /// Starts and supervises the queue runners. It exits when the node stops.
 pub(super) struct Dispatcher<P> {

@@ -1,5 +1,6 @@
 //! Processes one claimed queue row: sends its pending DSNs, attempts delivery, and builds the settlement for the group.
 
+use super::context::OutboundContext;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -13,7 +14,6 @@ use mailstore::record::{Lane, Originator, OutboundRecipient, Purpose, RemoteOutc
 
 use super::claims::ClaimGuard;
 use super::content::{Queued, stored_body};
-use super::dispatcher::OutboundContext;
 use super::parcel::{Attempt, ClaimedMessage, NotTried, Protection};
 use super::post::OutboundEnv;
 

@@ -13,6 +13,7 @@
 
 mod claims;
 mod content;
+mod context;
 pub mod courier;
 mod dispatcher;
 mod errand;

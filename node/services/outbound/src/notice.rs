@@ -12,9 +12,9 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use cluster_directory::{Read, Unresolved};
 use delivery::undeliverable::Retention;
 use delivery::{NoticeRecipients, NotifyError};
-use cluster_directory::{Read, Unresolved};
 use mail_message::{Notice, NoticeAction, ReportedRecipient};
 use mail_model::{InternalDate, StatusCode};
 use mailstore::StoreError;

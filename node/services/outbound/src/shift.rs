@@ -6,6 +6,7 @@
 //! - A result is retained until the group has accepted it.
 //! - The node releases its claims only while no send task runs.
 
+use super::context::OutboundContext;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -22,7 +23,6 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::claims::{ClaimGuard, Claims};
-use super::dispatcher::OutboundContext;
 use super::errand::SendTask;
 use super::limits::{
     ASKED_AGAIN_AFTER, GATHER_FOR, RECIPIENTS_PER_CLAIM, RENEW_EVERY, REPLIES_END_WITHIN, SETTLED_FIRST_FOR, SLEEP_MAX,

@@ -1,5 +1,6 @@
 //! Charges the message of a transaction to the budgets of the node, and defers it when one of them is used up.
 
+use super::charge::{Charge, reply};
 use mail_session::channel::now;
 use net::budget::{Client, Reached, Upload};
 use smtp_wire::limits::MESSAGE_TIMEOUT;
@@ -7,37 +8,6 @@ use smtp_wire::{Profile, Reply, replies};
 
 use super::session::Session;
 use super::words;
-
-/// The budget state of the current transaction's message.
-#[derive(Default)]
-pub(super) enum Charge {
-    /// No message has begun.
-    #[default]
-    None,
-    /// The message is being received.
-    Open(Box<Upload>),
-    /// The transaction is aborted. All its further steps get the reply for this limit.
-    Deferred(Reached),
-}
-
-impl Charge {
-    pub(super) fn deadline(&self) -> Option<std::time::Instant> {
-        let Self::Open(upload) = self else { return None };
-        Some(upload.deadline().into_std())
-    }
-
-    pub(super) fn refusal(&self) -> Option<Reply> {
-        let Self::Deferred(limit) = self else { return None };
-        Some(reply(*limit))
-    }
-}
-
-fn reply(limit: Reached) -> Reply {
-    match limit {
-        Reached::Messages | Reached::MessageBytes => replies::too_much_mail(),
-        _ => replies::too_many_messages_at_once(),
-    }
-}
 
 impl Session {
     /// The client to charge. Only hosts that the operator named can speak LMTP.

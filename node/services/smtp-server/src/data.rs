@@ -5,11 +5,11 @@
 //! - An acknowledged delivery is closed once the client has seen the reply. One without a Message-ID is closed when the reply is
 //!   sent. All others stay open, so that a retry of the message is recognized (DESIGN M14).
 
+use super::charge::Charge;
 use bytes::Bytes;
 use delivery::Answer;
 use smtp_wire::{Fault, MessageFacts};
 
-use super::budget::Charge;
 use super::session::{End, Session};
 use super::words;
 

@@ -9,6 +9,7 @@
 
 mod auth;
 mod budget;
+mod charge;
 mod context;
 mod data;
 mod mail;

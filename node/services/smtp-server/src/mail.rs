@@ -1,10 +1,10 @@
 //! MAIL (RFC 5321 3.3): a transaction begins.
 
+use super::charge::Charge;
 use delivery::{Origin, Refusal, Relayer, Transaction, check_sender};
 use mail_model::ReversePath;
 use smtp_wire::{MailRequest, Profile};
 
-use super::budget::Charge;
 use super::session::{End, Session};
 use super::words;
 

@@ -1,11 +1,12 @@
 //! The state of an SMTP session, and the dispatch of its events.
 
+use super::charge::Charge;
 use std::sync::Arc;
 
 use auth::LoggedIn;
+use cluster_directory::Read;
 use delivery::limits::{ACCOUNTS_MAX, STORED_WITHIN};
 use delivery::{DeliveryContext, Message, OpenDeliveries, Transaction};
-use cluster_directory::Read;
 use mail_session::channel::now;
 use mail_session::login::{auth_policy, tls_of};
 use mail_session::pump::Pump;
@@ -14,7 +15,6 @@ use net::connection::Connection;
 use smtp_wire::limits::{CHUNK_BYTES_MAX, FINAL_REPLY_TIME_MAX, HELLO_BYTES_MAX, RECIPIENTS_MAX};
 use smtp_wire::{AuthPolicy, Config, Event, Profile, Server, replies};
 
-use super::budget::Charge;
 use crate::SmtpContext;
 pub(super) use mail_session::pump::End;
 

@@ -50,10 +50,10 @@ pub use search::{Returns, Search};
 pub use search_key::{FieldName, SearchKey};
 pub use section::{Partial, Section, SectionText};
 pub use select::{Qresync, Select};
-pub use sort::{Sort, SortCriterion, SortKey};
+pub use sort::Sort;
 pub use status::{StatusCommand, StatusItem};
 pub use store::{Store, StoreAction};
-pub use thread::{Thread, Threading};
+pub use thread::Thread;
 pub use window::Window;
 
 use crate::refusal::{Parse, Refusal};

@@ -4,6 +4,7 @@ use super::Numbering;
 use super::search::{Search, read_criteria, read_returns};
 use crate::refusal::Parse;
 use crate::syntax::Cursor;
+use mail_model::{SortCriterion, SortKey};
 
 /// The arguments of SORT.
 #[derive(Clone, Debug, PartialEq)]
@@ -12,38 +13,6 @@ pub struct Sort {
     pub order: Vec<SortCriterion>,
     /// The search criteria and return options.
     pub search: Search,
-}
-
-/// A key with its direction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SortCriterion {
-    /// The value to compare.
-    pub key: SortKey,
-    /// Sort in descending order.
-    pub reverse: bool,
-}
-
-/// What messages are sorted by.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SortKey {
-    /// INTERNALDATE.
-    Arrival,
-    /// The local part of the first address in Cc.
-    Cc,
-    /// The Date field, or else INTERNALDATE.
-    Date,
-    /// The name of the first address in From, or else that address.
-    DisplayFrom,
-    /// The name of the first address in To, or else that address.
-    DisplayTo,
-    /// The local part of the first address in From.
-    From,
-    /// RFC822.SIZE.
-    Size,
-    /// The base subject.
-    Subject,
-    /// The local part of the first address in To.
-    To,
 }
 
 const KEYS: [(&str, SortKey); 9] = [

@@ -4,6 +4,7 @@ use super::Numbering;
 use super::search::{Search, read_criteria};
 use crate::refusal::Parse;
 use crate::syntax::Cursor;
+use mail_model::Threading;
 
 /// The arguments of THREAD.
 #[derive(Clone, Debug, PartialEq)]
@@ -12,17 +13,6 @@ pub struct Thread {
     pub algorithm: Threading,
     /// The search criteria. THREAD has no RETURN options.
     pub search: Search,
-}
-
-/// A threading algorithm, by what it groups messages on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Threading {
-    /// The base subject.
-    OrderedSubject,
-    /// References, and then the base subject.
-    References,
-    /// References alone. The thread with the newest message comes last (draft-ietf-morg-inthread).
-    Refs,
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Thread> {

@@ -38,7 +38,11 @@ pub use metadata::{write_changed_entries, write_metadata};
 pub use namespace::write_namespace;
 pub use object_id::MailboxObjectId;
 pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};
-pub use search::{Found, ThreadToken, write_esearch, write_search, write_sort, write_thread};
+pub use search::Found;
+pub use search::write_esearch;
+pub use search::write_search;
+pub use search::write_sort;
+pub use search::write_thread;
 pub use status::{
     Status, write_bye, write_challenge, write_continuation, write_greeting, write_rejected, write_tagged,
     write_untagged,

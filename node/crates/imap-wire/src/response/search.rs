@@ -2,6 +2,7 @@
 
 use bytes::{BufMut as _, BytesMut};
 use mail_model::ModSeq;
+use mail_model::ThreadToken;
 
 use super::string::write_string;
 use super::{put, put_number, put_set};
@@ -15,17 +16,6 @@ pub struct Found<'a> {
     pub numbers: &'a [u32],
     /// The highest MODSEQ of the returned messages, if the search keys include MODSEQ (RFC 7162 3.1.6).
     pub modseq: Option<ModSeq>,
-}
-
-/// A token of the THREAD response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ThreadToken {
-    /// A thread begins, or one of several branches.
-    Open,
-    /// A sequence number or UID.
-    Message(u32),
-    /// The thread or branch ends.
-    Close,
 }
 
 /// Appends SEARCH.

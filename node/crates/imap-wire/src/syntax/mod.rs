@@ -12,14 +12,13 @@ mod mutf7;
 mod sequence_set;
 
 pub(crate) use cursor::{Cursor, LiteralMarker, literal_marker};
-pub use date::CalendarDate;
 pub(crate) use date::{read_date, read_date_time, write_date_time};
 pub(crate) use flags::{read_flag_list, read_flags};
 pub use list_pattern::ListPattern;
 pub use mailbox::{Encoding, GivenName};
 pub(crate) use mailbox::{Naming, read_given_name, read_mailbox};
 pub use mutf7::{InvalidMutf7, decode_mutf7, encode_mutf7};
-pub use sequence_set::{NumberRanges, SequenceSet};
+pub use sequence_set::SequenceSet;
 pub(crate) use sequence_set::{read_numbers, read_sequence_set};
 
 /// `ATOM-CHAR`

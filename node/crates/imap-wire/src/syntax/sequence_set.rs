@@ -1,10 +1,9 @@
 //! Sets of sequence numbers and UIDs (RFC 3501 `sequence-set`), and what they mean in a mailbox.
 //!
-//! Invariants: a [`SequenceSet`] is `$` or has 1 to [`SEQUENCE_MEMBERS_MAX`] members. [`NumberRanges`] are ascending, neither
-//! overlap nor adjoin, and never contain zero.
+//! Invariant: a [`SequenceSet`] is `$` or has 1 to [`SEQUENCE_MEMBERS_MAX`] members.
 
+use mail_model::NumberRanges;
 use std::num::NonZeroU32;
-use std::ops::RangeInclusive;
 
 use super::cursor::Cursor;
 use crate::limits::SEQUENCE_MEMBERS_MAX;
@@ -53,59 +52,6 @@ impl SequenceSet {
     }
 }
 
-/// Numbers as ascending ranges.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NumberRanges(Vec<(u32, u32)>);
-
-impl NumberRanges {
-    /// Whether `number` is in it.
-    #[must_use]
-    pub fn contains(&self, number: u32) -> bool {
-        let after = self.0.partition_point(|(first, _)| *first <= number);
-        after.checked_sub(1).is_some_and(|at| number <= self.0[at].1)
-    }
-
-    /// The ranges, ascending. They may extend far beyond the mailbox, so intersect them instead of enumerating their numbers.
-    pub fn iter(&self) -> impl DoubleEndedIterator<Item = RangeInclusive<u32>> + '_ {
-        self.0.iter().map(|(first, last)| *first..=*last)
-    }
-
-    /// The numbers that are in both.
-    #[must_use]
-    pub fn intersection(&self, other: &Self) -> Self {
-        let cut = |&(first, last): &(u32, u32)| {
-            let reaching = &other.0[other.0.partition_point(|theirs| theirs.1 < first)..];
-            let overlapping = reaching.iter().take_while(move |theirs| theirs.0 <= last);
-            overlapping.map(move |theirs| (first.max(theirs.0), last.min(theirs.1)))
-        };
-        Self(self.0.iter().flat_map(cut).collect())
-    }
-
-    /// Whether the set is empty.
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-}
-
-/// Accepts ranges in any order. They must not contain zero. Empty ranges are ignored.
-impl FromIterator<RangeInclusive<u32>> for NumberRanges {
-    fn from_iter<I: IntoIterator<Item = RangeInclusive<u32>>>(ranges: I) -> Self {
-        let ranges = ranges.into_iter().filter(|range| !range.is_empty());
-        let mut ranges: Vec<(u32, u32)> = ranges.map(RangeInclusive::into_inner).collect();
-        ranges.sort_unstable();
-        ranges.dedup_by(|(first, last), before| {
-            let touches = *first <= before.1.saturating_add(1);
-            if touches {
-                before.1 = before.1.max(*last);
-            }
-            touches
-        });
-        ranges.shrink_to_fit();
-        Self(ranges)
-    }
-}
-
 /// `sequence-set`, or `$`.
 pub(crate) fn read_sequence_set(cursor: &mut Cursor<'_>) -> Parse<SequenceSet> {
     if cursor.eat(b'$') {
@@ -141,18 +87,9 @@ fn read_bound(cursor: &mut Cursor<'_>) -> Parse<Bound> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use std::ops::RangeInclusive;
 
-    #[test]
-    fn an_intersection_has_what_is_in_both() {
-        let one = NumberRanges::from_iter([20..=u32::MAX, 1..=3, 5..=9]);
-        let other = NumberRanges::from_iter([3..=5, 7..=7, 9..=19, 30..=31]);
-        let both = NumberRanges::from_iter([3..=3, 5..=5, 7..=7, 9..=9, 30..=31]);
-        assert_eq!(
-            (one.intersection(&other), other.intersection(&one)),
-            (both.clone(), both)
-        );
-    }
+    use super::*;
 
     fn read(text: &str) -> Parse<SequenceSet> {
         let mut cursor = Cursor::new(text.as_bytes());

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use cluster_config::admin::{HeldRow, QueueReason};
-use delivery::DeliveryContext;
 use cluster_directory::Subject;
+use delivery::DeliveryContext;
 use mail_model::GroupId;
 use mailstore::StoreError;
 use node_base::events::{EventKind, Journal};

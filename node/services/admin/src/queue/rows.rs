@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use cluster_config::admin::{QueueReason, QueueRow};
-use delivery::undeliverable::Retention;
 use cluster_directory::{Directory, Read};
+use delivery::undeliverable::Retention;
 use mail_model::{AccountId, GroupId, Mailbox, original_address};
 use mailstore::query::{OutboundEntry, UndeliverableEntry};
 use mailstore::record::{DsnTarget, Hold, Originator, OutboundRecipient, RemoteOutcome, UndeliverableTo};

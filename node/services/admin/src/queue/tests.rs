@@ -6,7 +6,7 @@ use cluster_config::admin::QueueFilter;
 use delivery::{Origin, Transaction};
 use mail_model::{Domain, ForwardPath, Host, Mailbox, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::limits::QUEUE_PAGE;
-use net::connection::Peer;
+use net::peer::Peer;
 use node_testing::{TestNode, node_with_way_out};
 
 use super::*;

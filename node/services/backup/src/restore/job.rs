@@ -345,7 +345,10 @@ async fn all_accounts(then: &Directory) -> anyhow::Result<Vec<Source>> {
     Ok(all.into_iter().filter_map(source).collect())
 }
 
-async fn find(directory: &Directory, address: &Address) -> anyhow::Result<Option<(AccountId, cluster_directory::Account)>> {
+async fn find(
+    directory: &Directory,
+    address: &Address,
+) -> anyhow::Result<Option<(AccountId, cluster_directory::Account)>> {
     let Some(id) = directory.account_of(address, Read::Fresh).await? else {
         return Ok(None);
     };
@@ -353,7 +356,11 @@ async fn find(directory: &Directory, address: &Address) -> anyhow::Result<Option
 }
 
 /// Looks up an account by id and creation time. In another cluster's archive, the same id is a different account.
-async fn same(directory: &Directory, id: AccountId, created_ms: u64) -> anyhow::Result<Option<cluster_directory::Account>> {
+async fn same(
+    directory: &Directory,
+    id: AccountId,
+    created_ms: u64,
+) -> anyhow::Result<Option<cluster_directory::Account>> {
     let account = directory.account(id, Read::Fresh).await?;
     Ok(account.filter(|account| account.created_ms == created_ms))
 }

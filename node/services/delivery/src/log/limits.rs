@@ -55,7 +55,6 @@ pub const FLUSH_WITHIN: Duration = Duration::from_secs(2);
 const _: () = assert!(RECORDS_PER_WRITE < RECORDS_QUEUED_MAX);
 const _: () = assert!(GATHER.as_millis() < FLUSH_WITHIN.as_millis());
 const _: () = assert!(NAME_BYTES_MAX > mail_model::LOCAL_BYTES_MAX + mail_model::DOMAIN_BYTES_MAX + 3);
-const _: () = assert!(NAME_BYTES_MAX > smtp_wire::limits::HELLO_BYTES_MAX);
 // Ten names, one Message-ID and two texts, each byte escaped as six, the accounts, and the names of the fields.
 const _: () = assert!(
     LINE_BYTES_MAX

@@ -11,11 +11,11 @@ use mail_message::{PartKind, Structure, TransferEncoding};
 use mail_session::channel::Channel;
 use mailstore::StoreError;
 
-use super::super::error::Failure;
-use super::super::limits::BINARY_BYTES_KEPT;
-use super::decoder::{Checkpoints, Decoder, Part};
-use super::octets::{Octets, slice};
 use super::section::{Cut, cut, send_part};
+use crate::decoder::{Checkpoints, Decoder, Part};
+use crate::error::Failure;
+use crate::limits::BINARY_BYTES_KEPT;
+use crate::octets::{Octets, slice};
 
 const ENCODINGS: [&[u8]; 5] = [b"7bit", b"8bit", b"binary", b"base64", b"quoted-printable"];
 

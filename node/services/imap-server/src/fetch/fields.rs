@@ -4,12 +4,12 @@
 //! message exists.
 
 use imap_wire::command::{FetchItem, SectionText};
+use mailbox::limits::FIELDS_READ_MESSAGES_MIN;
 use mailstore::front::{FieldList, MailboxView};
 
-use super::super::error::Failure;
-use super::super::limits::FIELDS_READ_MESSAGES_MIN;
 use super::Answers;
 use super::message::Needs;
+use crate::error::Failure;
 
 /// The cache for the fields, if `items` form such a FETCH.
 pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) -> Option<FieldList> {

@@ -16,13 +16,13 @@ use mailstore::query::Summary;
 use mailstore::record::{ColdRow, HotRow};
 use mailstore::{Account, StoreError};
 
-use super::super::error::{End, Failure};
-use super::super::selected::Selected;
-use super::super::selection::seq_at;
-use super::decoder::Checkpoints;
-use super::octets::Octets;
 use super::section::{self, Cut};
 use super::{binary, preview, rev2};
+use crate::decoder::Checkpoints;
+use crate::error::{End, Failure};
+use crate::octets::Octets;
+use crate::selected::Selected;
+use crate::selection::seq_at;
 
 /// The data to read for a message. The view has the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -282,8 +282,8 @@ mod tests {
     use mail_model::Uid;
     use mailstore::front::Freshness;
 
-    use super::super::super::tests::harness::{account, node_and_client};
     use super::*;
+    use crate::super::tests::harness::{account, node_and_client};
 
     #[tokio::test]
     async fn an_attachment_gets_the_encoding_that_an_older_reader_missed() {

@@ -18,17 +18,17 @@
 //! messages and ends with `NO [EXPUNGEISSUED]` (DESIGN M11).
 
 mod binary;
-mod decoder;
 mod fields;
 mod message;
-mod octets;
 mod preview;
 mod rev2;
 mod section;
 
+use mailbox::limits::MESSAGES_PER_TURN;
 use std::collections::VecDeque;
 use std::slice;
 
+use crate::octets::Octets;
 use futures::future::join_all;
 use futures::join;
 use futures::stream::{self, StreamExt as _};
@@ -43,17 +43,17 @@ use mailstore::front::{FieldList, Fields, MailboxView};
 use mailstore::query::{Details, Summary};
 use mailstore::record::ColdRow;
 use message::{Caches, MessageData, Needs};
-use octets::Octets;
 
 use super::error::Failure;
-use super::limits::{BATCH_BYTES, BATCH_MESSAGES, BATCHES_AT_ONCE, MESSAGES_PER_TURN, MESSAGES_READ_AHEAD};
+use super::limits::BATCH_BYTES;
+use super::limits::BATCH_MESSAGES;
+use super::limits::BATCHES_AT_ONCE;
+use super::limits::MESSAGES_READ_AHEAD;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::rows::{Page, Pages};
 use super::selected::{Selected, UpdateMode};
-use super::selection::positions;
 use super::session::Session;
 use super::unreadable;
-pub(super) use decoder::Checkpoints;
+use mailbox::rows::{Page, Pages};
 
 /// The outcome of one FETCH, by message.
 #[derive(Default)]
@@ -93,7 +93,7 @@ impl Session {
     /// The positions that the set and the modifiers select. PARTIAL applies before CHANGEDSINCE (RFC 9394, section 3.4).
     async fn asked_for(&mut self, command: &Fetch) -> Result<Vec<usize>, Failure> {
         let selected = self.selected()?;
-        let mut positions = positions(selected, command.numbering, &command.set)?;
+        let mut positions = selected.positions(command.numbering, &command.set)?;
         if let Some(window) = command.window {
             positions = window.of(&positions).to_vec();
         }
@@ -113,7 +113,7 @@ impl Session {
 
     /// Sends `items` of the messages at `positions`, which ascend.
     pub(super) async fn send_answers(&mut self, items: &[FetchItem], positions: &[usize]) -> Result<Sent, Failure> {
-        let selected = self.selected.as_ref().ok_or(Failure::Bad("no mailbox is selected"))?;
+        let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
         let downgrades = self.machine.encoding() == Encoding::Ascii;
         let field_list = fields::list(&selected.view, items, downgrades);
         let mut answers = Answers {

@@ -3,7 +3,7 @@
 use mail_message::{Preview, Structure};
 use mailstore::StoreError;
 
-use super::octets::Octets;
+use crate::octets::Octets;
 
 /// The preview of a message; empty if it has no text.
 pub(super) async fn read(structure: Option<&Structure>, octets: &Octets) -> Result<String, StoreError> {

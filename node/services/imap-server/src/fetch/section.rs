@@ -14,8 +14,8 @@ use mail_session::channel::{Channel, Gone};
 use mailstore::StoreError;
 use mailstore::front::FieldList;
 
-use super::super::limits::FILTERED_BYTES_KEPT;
-use super::octets::{Chunks, Octets, slice};
+use crate::limits::FILTERED_BYTES_KEPT;
+use crate::octets::{Chunks, Octets, slice};
 
 /// Why a section was not written.
 #[derive(Debug)]

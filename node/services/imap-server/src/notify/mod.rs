@@ -9,46 +9,18 @@
 
 mod watched;
 
+use crate::subscription::{Notifying, Watched};
 use imap_wire::command::{FetchItem, Notify};
 use imap_wire::response::{Code, Status, write_untagged};
 use mail_model::Uid;
 use mailstore::front::{AccountWatch, Freshness};
-use watched::Watched;
 
-use super::condstore::Tracking;
 use super::error::Failure;
 use super::limits::NOTIFIED_MESSAGES_MAX;
 use super::outcome::{CommandResult, Done};
+use super::selected::Tracking;
 use super::selected::UpdateMode;
 use super::session::Session;
-
-/// The subscription of the last NOTIFY. The default is NOTIFY NONE.
-#[derive(Default)]
-pub(super) struct Notifying {
-    wishes: Notify,
-    /// If it is about more than the selected mailbox.
-    watched: Option<Watched>,
-}
-
-impl Notifying {
-    /// The updates that may be sent between commands (section 6.1).
-    pub(super) fn between_commands(&self) -> UpdateMode {
-        match &self.wishes.selected {
-            Some(events) if events.is_delayed => UpdateMode::NO_EXPUNGES,
-            _ => UpdateMode::ALL,
-        }
-    }
-
-    /// Narrows `telling` to the subscribed events.
-    pub(super) fn narrow(&self, telling: UpdateMode) -> Option<UpdateMode> {
-        let flags = self.wishes.selected.as_ref()?.flags;
-        Some(UpdateMode { flags, ..telling })
-    }
-
-    pub(super) fn watch(&mut self) -> Option<&mut AccountWatch> {
-        self.watched.as_mut().map(|watched| &mut watched.watch)
-    }
-}
 
 impl Session {
     pub(super) async fn notify(&mut self, wishes: Notify) -> CommandResult {

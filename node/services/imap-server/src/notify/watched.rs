@@ -2,6 +2,7 @@
 //!
 //! A client's own changes to names, subscriptions and metadata are suppressed, unless their origin is uncertain.
 
+use crate::subscription::Watched;
 use imap_wire::Command;
 use imap_wire::command::{Events, Notify, StatusItem};
 use imap_wire::response::write_changed_entries;
@@ -9,19 +10,10 @@ use mail_model::{MailboxId, MailboxName, ModSeq, SpecialUse};
 use mailstore::front::{AccountWatch, Change, Freshness};
 use mailstore::query::{MailboxInfo, MailboxList};
 
-use super::super::condstore::Tracking;
 use super::super::error::Failure;
 use super::super::list::write_listing;
+use super::super::selected::Tracking;
 use super::super::session::Session;
-
-/// The state of a NOTIFY that covers more than the selected mailbox.
-pub(super) struct Watched {
-    pub(super) watch: AccountWatch,
-    /// The change made by the last command, and the account's modseq before it.
-    own: Option<(Own, ModSeq)>,
-    /// The selected mailbox before it changed. The client gets its STATUS when it leaves it, since it may have missed something.
-    passed_over: Option<(MailboxId, Option<MailboxInfo>)>,
-}
 
 /// A change that the client makes itself.
 pub(in super::super) enum Own {

@@ -3,8 +3,9 @@
 use futures::future::join_all;
 use net::admission::{Admission, AdmissionLimits};
 use net::budget::limits::HEAVY_PER_ACCOUNT;
-use net::connection::{Connection, Peer};
+use net::connection::Connection;
 use net::limits::ACCOUNT_CONNECTIONS_PER_CLIENT_MAX;
+use net::peer::Peer;
 use node_testing::node_with_accounts;
 
 use super::harness::{Client, account, check, node_and_client};

@@ -7,6 +7,8 @@
 //! - `S! closed` expects that the session has ended.
 //! - `S# number` skips so many lines.
 
+use mailbox::MailLayer;
+use net::peer::Peer;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +16,7 @@ use std::time::Duration;
 use mail_model::Secret;
 use mailstore::Account;
 use mailstore::testing::Cluster;
-use net::connection::{Connection, Peer};
+use net::connection::Connection;
 use node_testing::transcript::Stream;
 use node_testing::{OtherNode, PASSWORD, TestNode, TestServices, node_with_accounts};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream, ReadHalf, WriteHalf};
@@ -284,8 +286,10 @@ pub(super) fn context(services: &TestServices) -> Arc<ImapContext> {
         session: services.session.clone(),
         store: services.store.clone(),
         directory: services.directory.clone(),
-        zone: services.delivery.zone.clone(),
-        screening: services.screening.clone(),
-        budgets: services.budgets.clone(),
+        mail: MailLayer {
+            zone: services.delivery.zone.clone(),
+            screening: services.screening.clone(),
+            budgets: services.budgets.clone(),
+        },
     })
 }

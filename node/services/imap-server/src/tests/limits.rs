@@ -1,10 +1,10 @@
 //! Times and bounds of a session, and its end.
 
+use net::peer::Peer;
 use std::time::Duration;
 
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN};
 use net::budget::limits::UPLOAD_LAG_MAX;
-use net::connection::Peer;
 use node_testing::{node_with_accounts, transcript};
 use tokio::time::Instant;
 

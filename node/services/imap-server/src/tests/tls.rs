@@ -1,6 +1,7 @@
 //! STARTTLS.
 
-use net::connection::{Connection, Peer};
+use net::connection::Connection;
+use net::peer::Peer;
 use node_testing::transcript::TestTls;
 use node_testing::{TestServices, node_with_accounts};
 

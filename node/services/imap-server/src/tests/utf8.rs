@@ -1,9 +1,9 @@
 //! UTF-8 from SMTP to IMAP and POP3: clients with UTF8=ACCEPT get the original, and others get the downgraded form.
 
+use net::peer::Peer;
 use std::sync::Arc;
 
 use mail_model::{GroupId, Level};
-use net::connection::Peer;
 use node_testing::transcript::pair;
 use node_testing::{MAIL_GROUPS, PASSWORD, TestNode, TestServices};
 use pop3_server::Pop3Context;

@@ -2,7 +2,7 @@
 
 use cluster_directory::{Credential, SetCredentials};
 use line_wire::Response;
-use net::connection::Peer;
+use net::peer::Peer;
 use node_testing::transcript::pair;
 use node_testing::{PASSWORD, node_with_scram};
 

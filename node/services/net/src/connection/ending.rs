@@ -3,6 +3,7 @@
 //! After the peer's FIN we send our own. TCP acknowledges in order, so the socket reaches the state CLOSED without an error only
 //! if every octet before our FIN was acknowledged. A peer that closed before it had read everything sends a reset.
 
+use crate::cut::Cuttable;
 use std::os::fd::AsRawFd;
 
 use bytes::BytesMut;
@@ -30,6 +31,12 @@ pub enum Socket<'a> {
 pub trait OnSocket {
     /// `None` for a stream in memory.
     fn socket(&self) -> Option<Socket<'_>>;
+}
+
+impl<S: OnSocket> OnSocket for Cuttable<S> {
+    fn socket(&self) -> Option<Socket<'_>> {
+        self.stream.socket()
+    }
 }
 
 impl OnSocket for TcpStream {
@@ -117,7 +124,7 @@ mod tests {
     use tokio::net::TcpListener;
 
     use super::*;
-    use crate::connection::Peer;
+    use crate::peer::Peer;
 
     async fn pair() -> (std::net::TcpStream, Connection) {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

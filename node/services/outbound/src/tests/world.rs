@@ -1,15 +1,16 @@
 //! Nodes with real workers over in-memory groups. The clock is paused, and the test acts as the SMTP client.
 
+use crate::context::OutboundContext;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use auth::testing::founding;
 use cluster_config::{DkimConfig, Networks, OutboundConfig};
-use delivery::log::DeliveryLog;
-use delivery::{Notifier, RelayPolicy};
 use cluster_directory::testing::{address, empty_group, mark};
 use cluster_directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, Found};
+use delivery::log::DeliveryLog;
+use delivery::{Notifier, RelayPolicy};
 use futures::TryStreamExt;
 use mail_model::{Domain, Host, Level, NodeId, StatusCode};
 use mailstore::Account;
@@ -23,7 +24,7 @@ use tokio::task::JoinHandle;
 use tokio::time::sleep;
 use tokio_util::task::TaskTracker;
 
-use crate::dispatcher::{Dispatcher, OutboundContext};
+use crate::dispatcher::Dispatcher;
 use crate::limits::{GATHER_FOR, SLEEP_MAX};
 use crate::parcel::{Attempt, ClaimedMessage, Form, NotTried, Protection, Remote, Verdict};
 use crate::post::OutboundEnv;

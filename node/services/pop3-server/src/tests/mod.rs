@@ -1,5 +1,6 @@
 //! POP3 over a stream in memory, against a node in memory.
 
+use net::peer::Peer;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -9,7 +10,6 @@ use mailstore::command::StoreMode;
 use mailstore::front::{Freshness, NewMessage};
 use mailstore::limits::MAILDROP_LEASE_MS;
 use mailstore::{Account, Rejection};
-use net::connection::Peer;
 use node_testing::faults::{Fault, faulty_node};
 use node_testing::transcript::{Client, TestTls, pair};
 use node_testing::{PASSWORD, TestNode, TestServices, node_with_accounts};

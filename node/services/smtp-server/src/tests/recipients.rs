@@ -1,7 +1,7 @@
 //! Whom a recipient stands for, and who is refused.
 
-use delivery::log::LoggedOutcome;
 use cluster_directory::{AddAlias, DisableAccount, SetCatchAll, SetQuota};
+use delivery::log::LoggedOutcome;
 use node_testing::node_with_accounts;
 use smtp_wire::Profile;
 

@@ -15,7 +15,11 @@ use mail_model::limits::Limit;
 /// The sources that `apply` runs: a crate, a file or folder in its `src`, and the names in that folder that it does not run.
 const SOURCES: &[(&str, &str, &[&str])] = &[
     ("mailstore", "", &["front", "query", "testing", "tests"]),
-    ("cluster-directory", "", &["front.rs", "histories.rs", "query", "testing.rs"]),
+    (
+        "cluster-directory",
+        "",
+        &["front.rs", "histories.rs", "query", "testing.rs"],
+    ),
     // Commands call these two queries.
     ("cluster-directory", "query/resolve.rs", &[]),
     ("cluster-directory", "query/topology.rs", &[]),
@@ -83,7 +87,8 @@ fn read_by_apply() -> BTreeSet<String> {
             // If two crates have a limit of one name, each means its own.
             let (own, others): (Vec<_>, Vec<_>) = named.partition(|(owner, _)| owner == user);
             for (owner, Limit { name, value, .. }) in if own.is_empty() { others } else { own } {
-                lines.insert(format!("{owner} {name} {value}"));
+                // The tables name the crate `cluster-directory` by its short name.
+                lines.insert(format!("{} {name} {value}", owner.trim_start_matches("cluster-")));
             }
         }
     }

@@ -1,8 +1,8 @@
 //! Undeliverable mail: listed, released, removed and expired.
 
 use cluster_config::admin::{FailureKind, QueueRow};
-use delivery::undeliverable::expire;
 use cluster_directory::{PolicyChange, SetPolicy};
+use delivery::undeliverable::expire;
 use mail_model::{Address, StatusCode};
 use mailstore::DeliveryId;
 use mailstore::command::{ClaimOutbound, RecipientResult, Settlement, SomeRecipients, Verdict};

@@ -11,8 +11,8 @@ use mail_model::LogIndex;
 use mailstore::StoreError;
 use tokio::task::yield_now;
 
-use super::super::limits::{BINARY_CHECKPOINT_BYTES, BINARY_STEP_BYTES};
-use super::octets::{Chunks, Octets};
+use crate::limits::{BINARY_CHECKPOINT_BYTES, BINARY_STEP_BYTES};
+use crate::octets::{Chunks, Octets};
 
 /// Identifies the encoded bytes of a part. Bodies are immutable.
 #[derive(Clone, PartialEq, Eq)]

@@ -1,20 +1,20 @@
-//! What THREAD needs of a message, as bytes: two dates, a byte of marks, then the keys of its subject, its id and its references.
+//! What threading needs of a message, as bytes: two dates, a byte of marks, then the keys of its subject, its id and its references.
 
-use imap_wire::command::Threading;
 use mail_message::{collation_key, is_reply_or_forward};
+use mail_model::Threading;
 use mailstore::{StoreError, ThreadKey};
 
-use super::super::super::error::Failure;
-use super::super::found::{Excerpt, Message};
 use super::forest::Mail;
 use super::links::Links;
+use crate::Error;
+use crate::excerpts::{Excerpt, Message};
 
 const IS_REPLY: u8 = 1;
 const HAS_SUBJECT: u8 = 2;
 const HAS_ID: u8 = 4;
 
 impl Excerpt for Threading {
-    fn choice(&self) -> Option<Vec<u8>> {
+    fn cache_key(&self) -> Option<Vec<u8>> {
         Some(format!("THREAD {self:?}").into_bytes())
     }
 
@@ -43,7 +43,7 @@ impl Excerpt for Threading {
 }
 
 /// Adds the message at `position` of the view, by its excerpt.
-pub(super) fn add(links: &mut Links, position: usize, excerpt: &[u8]) -> Result<(), Failure> {
+pub(super) fn add(links: &mut Links, position: usize, excerpt: &[u8]) -> Result<(), Error> {
     let short = || StoreError::Broken("the excerpt of a message is too short".to_owned());
     let (date, rest) = excerpt.split_first_chunk().ok_or_else(short)?;
     let (received, rest) = rest.split_first_chunk().ok_or_else(short)?;

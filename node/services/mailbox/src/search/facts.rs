@@ -1,22 +1,21 @@
-//! Three-valued evaluation of search keys on the data read so far: true, false or unknown.
+//! Three-valued evaluation of a filter on the data read so far: true, false or unknown.
 
-use imap_wire::CalendarDate;
 use mail_message::{EnvelopeAddress, Structure, TextMatch, decode_text};
-use mail_model::SeqNum;
+use mail_model::CalendarDate;
 use mailstore::front::ViewEntry;
 use mailstore::record::{ColdRow, HotRow};
 use node_base::time_zone::ClusterZone;
 
-use super::criteria::{AddressField, Test};
+use super::criteria::Test;
+use crate::AddressField;
 
 /// The data read so far for one message.
 #[derive(Clone, Copy)]
 pub(super) struct Facts<'a> {
-    seq: SeqNum,
     entry: ViewEntry<'a>,
     recent: bool,
     hot: Option<&'a HotRow>,
-    /// With the zone in which SAVEDATE has its day.
+    /// With the zone in which the save date is compared.
     cold: Option<(&'a ColdRow, &'a ClusterZone)>,
     structure: Option<&'a Structure>,
     strings: Option<&'a Strings>,
@@ -31,9 +30,8 @@ pub(super) struct Strings {
 }
 
 impl<'a> Facts<'a> {
-    pub(super) fn of_view(seq: SeqNum, entry: ViewEntry<'a>, recent: bool) -> Self {
+    pub(super) fn of_view(entry: ViewEntry<'a>, recent: bool) -> Self {
         Self {
-            seq,
             entry,
             recent,
             hot: None,
@@ -78,21 +76,22 @@ impl<'a> Facts<'a> {
             Test::Has(flag) => Some(self.entry.flags.contains(*flag)),
             Test::Recent => Some(self.recent),
             Test::Keyword(number) => Some(self.entry.keywords.contains(*number)),
-            Test::Sequence(numbers) => Some(numbers.contains(self.seq.get())),
             Test::Uid(numbers) => Some(numbers.contains(self.entry.uid.get())),
-            Test::Received(order, date) => self.hot.map(|hot| CalendarDate::of(hot.date).cmp(date) == *order),
+            Test::Received(days) => self
+                .hot
+                .map(|hot| days.contains(&CalendarDate::of(hot.date).epoch_days())),
             Test::ReceivedBy(second) => self.hot.map(|hot| hot.date.utc_seconds <= *second),
             Test::ModSeq(modseq) => self.hot.map(|hot| hot.modseq >= *modseq),
-            Test::Saved(order, date) => self
+            Test::Saved(days) => self
                 .cold
-                .map(|(cold, zone)| CalendarDate::of(zone.date_of(cold.saved_ms)).cmp(date) == *order),
+                .map(|(cold, zone)| days.contains(&CalendarDate::of(zone.date_of(cold.saved_ms)).epoch_days())),
             Test::EmailId(id) => self.cold.map(|(cold, _)| cold.email.to_string() == *id),
             Test::ThreadId(id) => self.cold.map(|(cold, _)| cold.thread.to_string() == *id),
             Test::Larger(size) => self.hot.map(|hot| u64::from(hot.size) > *size),
             Test::Smaller(size) => self.hot.map(|hot| u64::from(hot.size) < *size),
-            Test::Sent(orders, day) => self.structure.map(|structure| {
+            Test::Sent(days) => self.structure.map(|structure| {
                 let sent = structure.sent_date();
-                sent.is_some_and(|sent| orders.contains(&sent.day().cmp(day)))
+                sent.is_some_and(|sent| days.contains(&sent.day()))
             }),
             Test::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
             Test::Address(field, text, number) => in_addresses(self.structure?, *field, text)
@@ -164,7 +163,7 @@ mod tests {
             flags: SystemFlags::SEEN,
             keywords: &KeywordBits::NONE,
         };
-        let facts = Facts::of_view(SeqNum::MIN, entry, false);
+        let facts = Facts::of_view(entry, false);
         let (yes, no) = (|| Test::Has(SystemFlags::SEEN), || Test::Has(SystemFlags::DELETED));
         let open = || Test::Text(0);
         let or = |one, other| Test::Or(Box::new(one), Box::new(other));

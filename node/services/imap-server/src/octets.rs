@@ -10,7 +10,7 @@ use mailstore::query::{Details, Summary};
 use mailstore::record::ColdRow;
 use mailstore::{Account, StoreError};
 
-use super::super::limits::SMALL_MESSAGE_BYTES;
+use crate::limits::SMALL_MESSAGE_BYTES;
 
 /// The octets of one message.
 pub(super) struct Octets {

@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 
-use imap_wire::response::ThreadToken;
+use mail_model::ThreadToken;
 use mailstore::ThreadKey;
 
 /// What threads need of a message.

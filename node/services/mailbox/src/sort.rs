@@ -1,36 +1,40 @@
-//! SORT (RFC 5256; SORT=DISPLAY, RFC 5957; ESORT, RFC 5267).
+//! Sorting (RFC 5256; SORT=DISPLAY, RFC 5957; ESORT, RFC 5267).
 //!
 //! Each message gets one key of bytes that compares as all criteria together do. Messages with equal keys stay in the order of the
-//! mailbox, also with REVERSE.
+//! mailbox, also in descending order.
 
 use std::ops::Range;
 
-use imap_wire::Tag;
-use imap_wire::command::{Sort, SortCriterion, SortKey};
-use imap_wire::response::{Code, write_sort};
 use mail_message::{Envelope, EnvelopeAddress, RawText, collation_key, decode_text};
+use mail_model::{SortCriterion, SortKey};
+use mailstore::front::MailboxView;
 
-use super::super::error::Failure;
-use super::super::limits::{LIGHT_MESSAGES_MAX, SORT_BYTES_MAX, SORT_TEXT_BYTES_MAX};
-use super::super::outcome::CommandResult;
-use super::super::session::Session;
-use super::Clock;
-use super::found::{Excerpt, Message, aside};
+use crate::excerpts::{Excerpt, Message, run_blocking, visit_found};
+use crate::limits::{LIGHT_MESSAGES_MAX, SORT_BYTES_MAX, SORT_TEXT_BYTES_MAX};
+use crate::operation::Operation;
+use crate::search::find;
+use crate::{Error, Filter, LimitExceeded, MailLayer, Observer};
 
-impl Session {
-    pub(in super::super) async fn sort(&mut self, tag: &Tag, command: Sort) -> CommandResult {
-        let sorted = self.sorted(&command).await;
-        self.report_found(tag, &command.search, sorted, write_sort).await
-    }
-
-    async fn sorted(&mut self, Sort { order, search }: &Sort) -> Result<Vec<usize>, Failure> {
-        let mut clock = Clock::new();
-        let found = self.find(&search.key, &mut clock).await?;
-        let _turn = self.permit_if(found.len() > LIGHT_MESSAGES_MAX).await?;
-        let mut keys = Keys::default();
-        self.visit_found(&found, order, &mut clock, |position, key| keys.add(position, key))
+impl MailLayer {
+    /// Returns the positions of the messages in `view` that match `filter`, sorted by `order`.
+    ///
+    /// # Errors
+    /// As [`Self::search`].
+    pub async fn sort(
+        &self,
+        view: &MailboxView,
+        filter: &Filter,
+        order: &[SortCriterion],
+        observer: &mut dyn Observer,
+    ) -> Result<Vec<usize>, Error> {
+        let operation = &mut Operation::start(self, observer);
+        let found = find(view, filter, operation).await?;
+        let _permit = operation
+            .permit_if(found.len() > LIGHT_MESSAGES_MAX, view.account().id())
             .await?;
-        aside(|| keys.into_order()).await
+        let mut keys = Keys::default();
+        visit_found(view, &found, &order, operation, |position, key| keys.add(position, key)).await?;
+        run_blocking(|| keys.into_order()).await
     }
 }
 
@@ -43,15 +47,12 @@ struct Keys {
 }
 
 impl Keys {
-    fn add(&mut self, position: usize, key: &[u8]) -> Result<(), Failure> {
+    fn add(&mut self, position: usize, key: &[u8]) -> Result<(), Error> {
         let start = self.bytes.len();
         self.bytes.extend_from_slice(key);
         self.messages.push((position, start..self.bytes.len()));
         if self.bytes.len() + size_of_val(&self.messages[..]) > SORT_BYTES_MAX {
-            return Err(Failure::no(
-                Code::Limit,
-                "these are too many messages to sort, look for fewer",
-            ));
+            return Err(LimitExceeded::SortMemory.into());
         }
         Ok(())
     }
@@ -64,8 +65,8 @@ impl Keys {
 }
 
 /// The excerpt of a message is its key.
-impl Excerpt for Vec<SortCriterion> {
-    fn choice(&self) -> Option<Vec<u8>> {
+impl Excerpt for &[SortCriterion] {
+    fn cache_key(&self) -> Option<Vec<u8>> {
         let needs_structure = |by: &SortCriterion| !matches!(by.key, SortKey::Arrival | SortKey::Size);
         self.iter()
             .any(needs_structure)
@@ -73,7 +74,7 @@ impl Excerpt for Vec<SortCriterion> {
     }
 
     fn write(&self, message: &Message<'_>, out: &mut Vec<u8>) {
-        for criterion in self {
+        for criterion in *self {
             let field = out.len();
             push_field(out, message, criterion.key);
             if criterion.reverse {

@@ -1,4 +1,4 @@
-//! Rows of many messages, page by page, for FETCH and SEARCH.
+//! Rows of many messages, page by page, for fetching and searching.
 //!
 //! Messages that another session expunged are returned as long as the mail store retains them (DESIGN M11). After that, their row
 //! is `None`.
@@ -9,32 +9,30 @@ use mailstore::front::MailboxView;
 use mailstore::limits::{DETAILS_PER_QUERY, PAGE_ROWS};
 use mailstore::query::{Details, Summary};
 
-use super::error::Failure;
-use super::limits::ROWS_READ_PER_WANTED;
-use super::selection::uids;
+use crate::limits::ROWS_READ_PER_WANTED;
 
 /// Positions in a view whose rows are read one page after another.
-pub(super) struct Pages<'a> {
+pub struct Pages<'a> {
     view: &'a MailboxView,
     positions: &'a [usize],
 }
 
 /// Positions with what was found there.
-pub(super) type Page<T> = Vec<(usize, Option<T>)>;
+pub type Page<T> = Vec<(usize, Option<T>)>;
 
 impl<'a> Pages<'a> {
     /// The rows of the messages at `positions`, which ascend.
-    pub(super) fn new(view: &'a MailboxView, positions: &'a [usize]) -> Self {
+    pub fn new(view: &'a MailboxView, positions: &'a [usize]) -> Self {
         Self { view, positions }
     }
 
     /// Whether there is no page left.
-    pub(super) fn is_over(&self) -> bool {
+    pub fn is_over(&self) -> bool {
         self.positions.is_empty()
     }
 
     /// The next page of full message details.
-    pub(super) async fn details(&mut self, structure: bool) -> Result<Page<Details>, Failure> {
+    pub async fn details(&mut self, structure: bool) -> Result<Page<Details>, StoreError> {
         let (asked, wanted) = self.asked();
         let account = self.view.account();
         let found = account.details(self.view.mailbox(), &wanted, structure).await;
@@ -42,7 +40,7 @@ impl<'a> Pages<'a> {
     }
 
     /// The next page of summaries, which lack the location of the octets. Empty at the end.
-    pub(super) async fn summaries(&mut self, structure: bool) -> Result<Page<Summary>, Failure> {
+    pub async fn summaries(&mut self, structure: bool) -> Result<Page<Summary>, StoreError> {
         let Some(first) = self.positions.first().copied() else {
             return Ok(Vec::new());
         };
@@ -53,7 +51,7 @@ impl<'a> Pages<'a> {
             return self.chosen(structure).await;
         }
         let wanted = uids(self.view, asked);
-        let found = self.range(&wanted).await.map_err(Failure::of_selected)?;
+        let found = self.range(&wanted).await?;
         self.positions = &self.positions[near..];
         let mut page = pair(asked, &wanted, found, |summary| summary.uid);
         self.fill_expunged(&mut page).await?;
@@ -61,7 +59,7 @@ impl<'a> Pages<'a> {
     }
 
     /// The next page of summaries, looked up by UID instead of by range.
-    async fn chosen(&mut self, structure: bool) -> Result<Page<Summary>, Failure> {
+    async fn chosen(&mut self, structure: bool) -> Result<Page<Summary>, StoreError> {
         let (asked, wanted) = self.asked();
         let account = self.view.account();
         let found = account.summaries(self.view.mailbox(), &wanted, structure).await;
@@ -81,8 +79,8 @@ impl<'a> Pages<'a> {
         wanted: &[Uid],
         found: Result<(Vec<T>, bool), StoreError>,
         uid: fn(&T) -> Uid,
-    ) -> Result<Page<T>, Failure> {
-        let (found, more) = found.map_err(Failure::of_selected)?;
+    ) -> Result<Page<T>, StoreError> {
+        let (found, more) = found?;
         // A truncated page ends after its last message. Missing messages before that one are gone.
         let covered = match found.last().filter(|_| more).map(uid) {
             Some(last) => wanted.partition_point(|uid| *uid <= last),
@@ -121,7 +119,7 @@ impl<'a> Pages<'a> {
     }
 
     /// Fills in expunged messages that the store still retains.
-    async fn fill_expunged(&self, page: &mut [(usize, Option<Summary>)]) -> Result<(), Failure> {
+    async fn fill_expunged(&self, page: &mut [(usize, Option<Summary>)]) -> Result<(), StoreError> {
         let missing: Vec<usize> = page
             .iter()
             .filter(|(_, row)| row.is_none())
@@ -140,7 +138,7 @@ impl<'a> Pages<'a> {
 }
 
 /// The MODSEQ of each message at `positions`, which ascend. Omits messages that are permanently gone.
-pub(super) async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<Vec<(usize, ModSeq)>, Failure> {
+pub async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<Vec<(usize, ModSeq)>, StoreError> {
     let (mut pages, mut found) = (Pages::new(view, positions), Vec::new());
     while !pages.is_over() {
         let page = pages.summaries(false).await?.into_iter();
@@ -157,4 +155,12 @@ fn pair<T>(asked: &[usize], wanted: &[Uid], found: Vec<T>, uid: fn(&T) -> Uid) -
         (*at, row)
     });
     pairs.collect()
+}
+
+/// The UIDs at some positions.
+#[must_use]
+pub fn uids(view: &MailboxView, positions: &[usize]) -> Vec<Uid> {
+    let entries = view.entries();
+    let found = positions.iter().filter_map(|at| entries.get(*at));
+    found.map(|entry| entry.uid).collect()
 }

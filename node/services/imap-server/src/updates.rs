@@ -9,9 +9,9 @@ use mail_model::Uid;
 use mailstore::front::{AccountWatch, Freshness};
 use tokio::time::{Instant, sleep_until};
 
-use super::condstore::Tracking;
 use super::error::{End, Failure};
 use super::limits::IDLE_RETRY;
+use super::selected::Tracking;
 use super::selected::{Selected, UpdateMode};
 use super::session::{InProgress, Session};
 

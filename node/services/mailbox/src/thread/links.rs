@@ -6,8 +6,8 @@ use std::collections::HashMap;
 
 use mailstore::ThreadKey;
 
-use super::super::super::limits::{THREAD_MISSING_MAX, THREAD_STEPS_MAX};
 use super::forest::Mail;
+use crate::limits::{THREAD_MISSING_MAX, THREAD_STEPS_MAX};
 
 /// The parent links between messages.
 #[derive(Default)]

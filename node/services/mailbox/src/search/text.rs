@@ -1,25 +1,23 @@
 //! The last pass: one reading of a message, for all strings at once.
 
+use crate::Error;
+use crate::operation::Operation;
 use mail_message::{Field, FieldReader, Structure, TextSearch};
-use mail_session::channel::Channel;
 use mailstore::Account;
 use mailstore::query::Details;
 
-use super::super::error::Failure;
-use super::super::limits::{SEARCH_BYTES_PER_TURN, SEARCH_FIELD_BYTES_MAX};
-use super::Clock;
 use super::criteria::Criteria;
 use super::facts::Strings;
+use crate::limits::{SEARCH_BYTES_PER_TURN, SEARCH_FIELD_BYTES_MAX};
 
 /// Looks for the strings and fields of `criteria`. Reads no more of the message than it needs.
-pub(super) async fn look(
+pub(super) async fn scan(
     criteria: &Criteria,
     account: &Account,
     details: &Details,
     structure: &Structure,
-    clock: &mut Clock,
-    channel: &mut Channel,
-) -> Result<Strings, Failure> {
+    operation: &mut Operation<'_>,
+) -> Result<Strings, Error> {
     let prefix_len = details.cold.prefix.len() as u64;
     let strings: Vec<_> = criteria
         .strings
@@ -38,12 +36,12 @@ pub(super) async fn look(
     let mut reader = account.read(details, range);
     while !(texts_done && fields_done) {
         let Some(octets) = reader.next().await? else { break };
-        for turn in octets.chunks(SEARCH_BYTES_PER_TURN) {
-            texts_done = texts_done || texts.push(turn);
-            fields_done = fields_done || fields.push(turn);
+        for chunk in octets.chunks(SEARCH_BYTES_PER_TURN) {
+            texts_done = texts_done || texts.push(chunk);
+            fields_done = fields_done || fields.push(chunk);
             tokio::task::yield_now().await;
         }
-        clock.check(channel).await?;
+        operation.check().await?;
     }
     Ok(Strings {
         texts: texts.finish(),

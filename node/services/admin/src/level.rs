@@ -1,0 +1,17 @@
+//! Rejects calls that need a higher level than the cluster has.
+
+use cluster_directory::Read;
+use mail_model::Level;
+
+use super::Node;
+use super::failure::Fail;
+
+/// Refuses a call that the cluster's level does not allow yet.
+pub(super) async fn ensure_level(node: &Node, level: Level) -> Result<(), Fail> {
+    if !level.is_first() && node.directory.level(Read::Fresh).await? < level {
+        return Err(Fail::refused(format_args!(
+            "this needs level {level}: holdfast upgrade finish brings it, and holdfast upgrade status says how to get there"
+        )));
+    }
+    Ok(())
+}

@@ -1,0 +1,36 @@
+//! The ways in which a login fails.
+
+/// Why a log-in failed.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum LoginError {
+    /// Permanent: unknown name or wrong password. The client does not learn which.
+    #[error("name or password is wrong")]
+    Denied,
+    /// Permanent, with the reason for the log.
+    #[error("the token is not valid")]
+    BadToken(String),
+    /// Permanent: the client sees a different TLS session than the node, or was prevented from checking that.
+    #[error("the channel binding does not fit this connection")]
+    BadBinding,
+    /// Temporary: the node lacks the key of the token, and cannot ask the issuer.
+    #[error("the keys of the token's issuer cannot be fetched at the moment")]
+    NoIssuerKeys,
+    /// Permanent, until an administrator changes it. Returned only if the password is right.
+    #[error("the account is disabled")]
+    Disabled,
+    /// Temporary: the account is being created.
+    #[error("the account is not ready yet")]
+    NotReady,
+    /// Temporary: too many passwords are being checked.
+    #[error("the server is busy checking passwords")]
+    Busy,
+    /// Temporary: the password was not checked, because too many from this network were wrong.
+    #[error("too many wrong passwords from this network, try again tomorrow or from another one")]
+    Stopped,
+    /// Temporary: the password is right, but the account has all the connections that it may have.
+    #[error("this account has too many connections, close some of them")]
+    TooManyConnections,
+    /// Temporary: the directory cannot confirm a denial.
+    #[error(transparent)]
+    Unavailable(#[from] Unavailable),
+}

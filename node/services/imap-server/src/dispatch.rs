@@ -1,0 +1,308 @@
+//! The session loop: waits for input, takes events from the wire machine, and runs the command for each one.
+//!
+//! Invariant: a command is answered before the next one is read, so pipelined commands take effect in order.
+
+use std::future::pending;
+use std::sync::Arc;
+
+use bytes::BytesMut;
+use imap_wire::Command;
+use imap_wire::Event;
+use imap_wire::ImapServer;
+use imap_wire::Numbering;
+use imap_wire::Rejected;
+use imap_wire::SessionState;
+use imap_wire::Tag;
+use imap_wire::command::Tagged;
+use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
+use imap_wire::response::{self, Code, Status};
+use mail_session::channel::{Channel, ChannelEvent, ChannelLimits};
+use mail_session::sasl::Exchange;
+use mailstore::Account;
+use mailstore::front::Freshness;
+use net::budget::Reached;
+use net::connection::Connection;
+use tokio::time::{Instant, sleep_until};
+
+use super::decoder::Checkpoints;
+use super::error::{End, Failure};
+use super::incoming::Incoming;
+use super::limits::{
+    LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_IDLE, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
+};
+use super::outcome::{CommandResult, Done};
+use super::selected::Tracking;
+use super::selected::{Selected, UpdateMode};
+use super::subscription::Notifying;
+use crate::ImapContext;
+
+use super::session::{InProgress, Session};
+
+/// The reason why a session woke up.
+enum Action {
+    ChannelEvent(ChannelEvent),
+    News,
+    KeepAlive,
+    Timeout,
+}
+
+impl Session {
+    /// Runs the session from the greeting until it ends.
+    pub(super) async fn run(mut self) {
+        self.greet();
+        let end = loop {
+            if let Err(end) = self.step().await {
+                break end;
+            }
+        };
+        if let End::Bye(code, text) = &end {
+            response::write_bye(&mut self.channel.out, code.as_ref(), text);
+            self.channel.close().await;
+        }
+        self.abandon().await;
+    }
+
+    fn greet(&mut self) {
+        let code = Code::Capability(self.capabilities());
+        let text = format!("{} Holdfast is ready", self.context.session.settings.host);
+        response::write_greeting(&mut self.channel.out, Some(&code), &text);
+    }
+
+    /// Handles all pending events, then waits for more.
+    async fn step(&mut self) -> Result<(), End> {
+        while let Some(event) = self.machine.poll() {
+            self.channel.check()?;
+            self.on_event(event).await?;
+            self.renew_deadline();
+            self.channel.flush_if_full().await?;
+        }
+        self.channel.flush().await?;
+        match self.wait().await? {
+            Action::ChannelEvent(ChannelEvent::Client(input)) => {
+                self.machine.handle_input(&input);
+                Ok(())
+            }
+            Action::ChannelEvent(ChannelEvent::Halt(halt)) => Err(halt.into()),
+            // Some clients stay in IDLE indefinitely. A dead client is detected when writes to it fail.
+            Action::News => {
+                if matches!(self.doing, InProgress::Idle { .. }) {
+                    self.renew_deadline();
+                }
+                Box::pin(self.on_update()).await
+            }
+            Action::KeepAlive => {
+                self.renew_deadline();
+                self.keep_alive();
+                Ok(())
+            }
+            Action::Timeout if matches!(self.doing, InProgress::Append(_)) => {
+                let client = self.channel.connection.peer().ip();
+                self.context.session.refusals.report(Reached::UploadTime, client);
+                Err(End::Bye(None, "the message arrives too slowly".into()))
+            }
+            Action::Timeout => Err(End::Bye(None, "no command for too long".into())),
+        }
+    }
+
+    /// The caller must flush first. Cancel safe in all its parts.
+    async fn wait(&mut self) -> Result<Action, End> {
+        let keep_alive_at = match self.doing {
+            InProgress::Idle { keep_alive } => Some(keep_alive),
+            _ => None,
+        };
+        // Most sessions idle for hours, so they hold no buffers meanwhile.
+        let mut bytes_max = usize::MAX;
+        if keep_alive_at.is_some() {
+            self.channel.out = BytesMut::new();
+            bytes_max = READ_BYTES_IDLE;
+        }
+        let wake = self.wake();
+        let watch = self.notifying.as_deref_mut().and_then(Notifying::watch);
+        let selected = self.selected.as_deref_mut();
+        let keep_alive = async {
+            match keep_alive_at {
+                Some(at) => sleep_until(at).await,
+                None => pending().await,
+            }
+        };
+        tokio::select! {
+            // A client that sends continuously must not delay the end of the session.
+            biased;
+            heard = self.channel.next_input(bytes_max) => Ok(Action::ChannelEvent(heard?)),
+            () = wake.wait(selected, watch) => Ok(Action::News),
+            () = sleep_until(self.deadline) => Ok(Action::Timeout),
+            () = keep_alive => Ok(Action::KeepAlive),
+        }
+    }
+
+    fn renew_deadline(&mut self) {
+        let deadline = match self.account {
+            Some(_) => Instant::now() + AUTOLOGOUT,
+            None => self.login_by.min(Instant::now() + AUTOLOGOUT_BEFORE_LOGIN),
+        };
+        self.deadline = match &self.doing {
+            InProgress::Append(incoming) => deadline.min(incoming.ends_at()),
+            _ => deadline,
+        };
+    }
+
+    async fn on_event(&mut self, event: Event) -> Result<(), End> {
+        match event {
+            // Boxed, so that a waiting session's future is not as large as the largest command's.
+            Event::Command(command) => Box::pin(self.on_command(command)).await,
+            Event::Continue => {
+                response::write_continuation(&mut self.channel.out, "go on");
+                Ok(self.channel.flush().await?)
+            }
+            Event::Append(append) => Box::pin(self.append_offered(*append)).await,
+            Event::AppendNext { tag, message } => Box::pin(self.append_next(&tag, message)).await,
+            Event::AppendChunk(octets) => {
+                self.append_octets(&octets).await;
+                Ok(())
+            }
+            Event::AppendEnd { tag } => {
+                let outcome = Box::pin(self.append_end()).await;
+                Box::pin(self.end_command(&tag, outcome, Some(UpdateMode::ALL))).await
+            }
+            Event::Rejected(rejected) => {
+                self.on_rejected(&rejected).await;
+                Ok(())
+            }
+            Event::AuthLine(line) => Box::pin(self.auth_line(line)).await,
+            Event::IdleDone { tag } => {
+                self.doing = InProgress::Nothing;
+                self.complete(&tag, Ok(Done::new("no longer idle")))
+            }
+            Event::Fatal { text } => Err(End::Bye(None, text.into())),
+        }
+    }
+
+    /// Answers a command that the machine rejected, and aborts the work in progress under its tag.
+    async fn on_rejected(&mut self, rejected: &Rejected) {
+        if rejected.refusal.closes_mailbox {
+            self.leave_for_next();
+        }
+        response::write_rejected(&mut self.channel.out, rejected);
+        if let Some(selected) = self.selected.as_mut().filter(|_| rejected.refusal.empties_saved) {
+            selected.saved = NumberRanges::default();
+        }
+        self.abandon().await;
+    }
+
+    /// Aborts the command in progress, and frees the bytes of messages that were not appended.
+    async fn abandon(&mut self) {
+        if let InProgress::Append(incoming) = std::mem::replace(&mut self.doing, InProgress::Nothing) {
+            Box::pin(incoming.abort()).await;
+        }
+    }
+
+    async fn on_command(&mut self, Tagged { tag, command }: Tagged) -> Result<(), End> {
+        let telling = update_mode_after(&command, self.tracking);
+        let own = self.expected_change(&command);
+        let outcome = self.execute(&tag, command).await;
+        if let (Some(own), Ok(_)) = (own, &outcome) {
+            self.note_own(own);
+        }
+        match outcome.transpose() {
+            Some(outcome) => self.end_command(&tag, outcome, telling).await,
+            // IDLE and AUTHENTICATE go on with the next line.
+            None => Ok(()),
+        }
+    }
+
+    /// Runs a command; `None` when its answer comes with a later event.
+    async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
+        self.track_for(&command)?;
+        let done = match command {
+            Command::Authenticate(command) => return self.authenticate(tag, command).await,
+            Command::Idle => return self.idle(tag).await.map(|()| None),
+            Command::Logout => return self.logout(tag).await,
+            Command::StartTls => return self.start_tls(tag).await.map(|()| None),
+            Command::Compress => return self.compress(tag).await.map(|()| None),
+            Command::Capability => self.capability(),
+            Command::Noop | Command::Check => self.noop().await,
+            Command::Login(command) => self.login(command).await,
+            Command::Select(command) => self.select(command).await,
+            Command::Examine(command) => self.examine(command).await,
+            Command::Create(name, uses) => self.create(name, uses).await,
+            Command::Delete(name) => self.delete(name).await,
+            Command::Rename(command) => self.rename(command).await,
+            Command::Subscribe(name) => self.subscribe(name).await,
+            Command::Unsubscribe(name) => self.unsubscribe(name).await,
+            Command::List(command) => self.list(command).await,
+            Command::Lsub(target) => self.lsub(target).await,
+            Command::Status(command) => self.status(command).await,
+            Command::Close => self.close().await,
+            Command::Unselect => self.unselect(),
+            Command::Expunge => self.expunge(None).await,
+            Command::UidExpunge(set) => self.expunge(Some(&set)).await,
+            Command::Search(command) => self.search(tag, command).await,
+            Command::Sort(command) => Box::pin(self.sort(tag, command)).await,
+            Command::Thread(command) => Box::pin(self.thread(command)).await,
+            Command::Quota(command) => self.quota(command).await,
+            Command::GetMetadata(command) => self.get_metadata(command).await,
+            Command::SetMetadata(command) => self.set_metadata(command).await,
+            Command::Notify(command) => Box::pin(self.notify(*command)).await,
+            Command::Fetch(command) => self.fetch(command).await,
+            Command::Store(command) => self.store(command).await,
+            Command::Copy(command) => self.copy(command).await,
+            Command::Move(command) => self.move_messages(command).await,
+            Command::Enable(command) => self.enable(command),
+            Command::Namespace => self.namespace(),
+            Command::Id(pairs) => self.id(&pairs),
+        };
+        done.map(Some)
+    }
+
+    /// Sends pending updates, if they are allowed now, and then the tagged reply.
+    pub(super) async fn end_command(
+        &mut self,
+        tag: &Tag,
+        mut outcome: CommandResult,
+        telling: Option<UpdateMode>,
+    ) -> Result<(), End> {
+        let told = match (&outcome, telling) {
+            (Err(Failure::End(_)), _) | (_, None) => Ok(()),
+            (_, Some(telling)) => self.report_pending(telling, outcome.as_ref().ok()).await,
+        };
+        self.lower_highest_modseq(&mut outcome);
+        self.complete(tag, outcome)?;
+        told
+    }
+
+    /// Reports other sessions' changes to the selected mailbox. Updates that cannot be read now are sent later.
+    async fn report_pending(&mut self, telling: UpdateMode, done: Option<&Done>) -> Result<(), End> {
+        let Some(selected) = &self.selected else {
+            return Ok(());
+        };
+        let validity = selected.view.selected().info.uid_validity;
+        let own = done.map_or(&[][..], |done| done.code.added_to(validity));
+        let told = self.report_selected(Freshness::Seen, telling, own).await;
+        told.or_else(Failure::ignore_unless_fatal)
+    }
+}
+
+/// The updates that may precede a command's reply (RFC 3501, section 7.4.1). `None` for commands that change the state of the
+/// connection, and where the client would lose them.
+fn update_mode_after(command: &Command, tracking: Tracking) -> Option<UpdateMode> {
+    if let Some(search) = command.search() {
+        // RFC 7162, section 3.2.10.2.
+        let keeps_numbers = tracking == Tracking::Qresync && search.key.has_sequence_numbers();
+        return Some(if keeps_numbers {
+            UpdateMode::NO_EXPUNGES
+        } else {
+            UpdateMode::during(search.numbering)
+        });
+    }
+    match command {
+        Command::Fetch(fetch) => Some(UpdateMode::during(fetch.numbering)),
+        Command::Store(store) => Some(UpdateMode::during(store.numbering)),
+        Command::Copy(copy) | Command::Move(copy) if copy.numbering == Numbering::Uid => Some(UpdateMode::ALL_BY_UID),
+        Command::UidExpunge(_) => Some(UpdateMode::ALL_BY_UID),
+        // Clients that query one mailbox while another is selected discard updates of the selected one, and never recover them.
+        Command::Status(_) => None,
+        Command::List(list) if !list.options.status.is_empty() => None,
+        Command::StartTls | Command::Authenticate(_) | Command::Login(_) | Command::Logout => None,
+        _ => Some(UpdateMode::ALL),
+    }
+}

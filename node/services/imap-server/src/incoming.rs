@@ -1,0 +1,143 @@
+//! The messages of an APPEND while they stream into the mail store.
+
+use imap_wire::response::Code;
+use imap_wire::{Append, AppendMessage, Tag};
+use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
+use mailstore::front::{Appending, BodyWriter, Footprint, Freshness, MailboxView, NewMessage};
+use mailstore::query::Quota;
+use mailstore::record::Amount;
+use mailstore::{Rejection, StoreError};
+use net::budget::{Client, Reached, Upload};
+use node_base::time_zone::ClusterZone;
+use tokio::time::Instant;
+
+use super::error::{End, Failure};
+use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
+use super::outcome::{CommandResult, Done, DoneCode};
+
+/// Messages on their way into a mailbox.
+pub(super) struct Incoming {
+    pub(super) mailbox: MailboxId,
+    /// The name of that mailbox and the client's text for it, if they differ.
+    pub(super) spelling: Option<(MailboxName, Box<str>)>,
+    /// For messages that come without a date.
+    pub(super) zone: ClusterZone,
+    /// The messages that have arrived completely.
+    pub(super) appending: Appending,
+    /// The account's quota before the first message.
+    pub(super) quota: Quota,
+    /// Messages that the mailbox had then.
+    pub(super) in_mailbox: u32,
+    /// Count and size of all announced messages.
+    pub(super) announced: Amount,
+    pub(super) coming: CurrentMessage,
+    /// The command's share of the budgets, and its deadline.
+    pub(super) upload: Upload,
+}
+
+/// The message that is being received.
+pub(super) struct CurrentMessage {
+    pub(super) flags: FlagSet,
+    pub(super) date: InternalDate,
+    /// The writer for its bytes, or the reason why they are discarded.
+    pub(super) writer: Result<BodyWriter, Failure>,
+}
+
+impl Incoming {
+    /// When the session ends, unless more arrives.
+    pub(super) fn ends_at(&self) -> Instant {
+        self.upload.deadline()
+    }
+
+    /// Starts the next message. If it is rejected, aborts the whole command.
+    pub(super) async fn next(
+        mut self: Box<Self>,
+        message: AppendMessage,
+        refusal: impl FnOnce(Reached) -> Failure,
+    ) -> Result<Box<Self>, Failure> {
+        let taken = self.take_next(message).await;
+        match taken.and_then(|kept| self.upload.next_message(kept).map_err(refusal)) {
+            Ok(()) => Ok(self),
+            Err(error) => {
+                self.abort().await;
+                Err(error)
+            }
+        }
+    }
+
+    /// Returns the resources that the previous message still holds.
+    pub(super) async fn take_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
+        self.announced.messages += 1;
+        self.announced.bytes = self.announced.bytes.saturating_add(message.size);
+        self.appending
+            .check_room(self.quota, self.in_mailbox, self.announced)
+            .await?;
+        let next = CurrentMessage::new(&self.appending, message, &self.zone);
+        let whole = std::mem::replace(&mut self.coming, next).finish().await?;
+        let kept = Footprint {
+            memory_bytes: whole.body.structure().bytes.len() as u64,
+            disk_bytes: whole.body.facts().size,
+        };
+        self.appending.push(whole).await?;
+        self.upload.end_within(MULTIAPPEND_WITHIN);
+        Ok(kept)
+    }
+
+    pub(super) async fn finish(self, view: Option<&mut MailboxView>) -> CommandResult {
+        let last = match self.coming.finish().await {
+            Ok(last) => last,
+            Err(error) => {
+                self.appending.abort().await;
+                return Err(error);
+            }
+        };
+        let appended = match view {
+            Some(view) => self.appending.finish_in(view, last).await,
+            None => self.appending.finish(last).await,
+        };
+        let appended = appended.map_err(Failure::of_target)?;
+        let numbers = appended.uids.first.get()..=appended.uids.last.get();
+        let uids = numbers.filter_map(Uid::new).collect();
+        Ok(Done::with(DoneCode::AppendUid(appended.uid_validity, uids), "appended"))
+    }
+
+    /// Discards all messages.
+    pub(super) async fn abort(self) {
+        if let Ok(writer) = self.coming.writer {
+            writer.abort().await;
+        }
+        self.appending.abort().await;
+    }
+}
+
+impl CurrentMessage {
+    pub(super) fn new(appending: &Appending, message: AppendMessage, zone: &ClusterZone) -> Self {
+        Self {
+            flags: message.flags.unwrap_or_default(),
+            date: message.date.unwrap_or_else(|| zone.now()),
+            writer: Ok(appending.writer().with_utf8(message.is_utf8)),
+        }
+    }
+
+    pub(super) async fn push(&mut self, octets: &[u8]) {
+        let Ok(writer) = &mut self.writer else { return };
+        if let Err(error) = writer.push(octets).await {
+            Box::pin(self.fail(error.of_upload().into())).await;
+        }
+    }
+
+    pub(super) async fn fail(&mut self, failure: Failure) {
+        if let Ok(writer) = std::mem::replace(&mut self.writer, Err(failure)) {
+            writer.abort().await;
+        }
+    }
+
+    pub(super) async fn finish(self) -> Result<NewMessage, Failure> {
+        Ok(NewMessage {
+            body: self.writer?.finish().await.map_err(StoreError::of_upload)?,
+            flags: self.flags,
+            date: self.date,
+            pop3: None,
+        })
+    }
+}

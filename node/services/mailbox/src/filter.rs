@@ -1,0 +1,109 @@
+//! Search conditions, as a protocol passes them to the mail layer.
+
+use std::sync::Arc;
+
+use mail_message::SearchScope;
+use mail_model::{CalendarDate, Keyword, ModSeq, NumberRanges, SystemFlags};
+
+/// A condition on a message. Strings match as case-insensitive substrings.
+///
+/// Evaluation is recursive, so the protocol must limit the depth.
+#[derive(Clone, Debug)]
+pub enum Filter {
+    /// Every message.
+    All,
+    /// All of these match.
+    And(Vec<Filter>),
+    /// At least one of the two matches.
+    Or(Box<Filter>, Box<Filter>),
+    /// The filter does not match.
+    Not(Box<Filter>),
+    /// The message has this system flag.
+    Flag(SystemFlags),
+    /// It has this keyword.
+    Keyword(Keyword),
+    /// This view is the first to see it.
+    Recent,
+    /// Its UID is in the set.
+    Uid(Arc<NumberRanges>),
+    /// The day of its internal date, in that date's time zone.
+    Received(DayRange),
+    /// Its internal date is at or before this Unix time.
+    ReceivedUntil(i64),
+    /// The day of its Date field as written, whatever the time zone. Never matches a message without a valid Date field.
+    Sent(DayRange),
+    /// The day on which it was put into this mailbox, in the cluster's time zone.
+    Saved(DayRange),
+    /// Its modseq is at least this.
+    ModSeq(ModSeq),
+    /// It has this email id.
+    EmailId(String),
+    /// It has this thread id.
+    ThreadId(String),
+    /// It has more bytes than this.
+    Larger(u64),
+    /// It has fewer bytes than this.
+    Smaller(u64),
+    /// Its subject contains the string.
+    Subject(String),
+    /// A name or address in this field contains the string.
+    Address(AddressField, String),
+    /// A header field of this name contains the string.
+    Header(String, String),
+    /// Its decoded text contains the string.
+    Text(SearchScope, String),
+}
+
+impl std::ops::Not for Filter {
+    type Output = Self;
+
+    fn not(self) -> Self {
+        Self::Not(Box::new(self))
+    }
+}
+
+/// The days before, on or since a date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DayRange {
+    /// All earlier days.
+    Before(CalendarDate),
+    /// This day.
+    On(CalendarDate),
+    /// This day and all later days.
+    Since(CalendarDate),
+}
+
+impl DayRange {
+    /// The range in days since 1970.
+    pub(crate) fn epoch_days(self) -> std::ops::Range<i64> {
+        match self {
+            Self::Before(date) => i64::MIN..date.epoch_days(),
+            Self::On(date) => date.epoch_days()..date.epoch_days() + 1,
+            Self::Since(date) => date.epoch_days()..i64::MAX,
+        }
+    }
+}
+
+/// A header field with addresses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AddressField {
+    /// The From field.
+    From,
+    /// The To field.
+    To,
+    /// The Cc field.
+    Cc,
+    /// The Bcc field.
+    Bcc,
+}
+
+impl AddressField {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::From => "From",
+            Self::To => "To",
+            Self::Cc => "Cc",
+            Self::Bcc => "Bcc",
+        }
+    }
+}

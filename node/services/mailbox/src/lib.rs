@@ -1,0 +1,26 @@
+//! The mail layer that all protocols share: search, sort, thread, copy and move (DESIGN D36).
+//!
+//! Listing, flagging and appending need nothing beyond [`mailstore::Account`]. This crate adds the operations that take long or
+//! have side effects: it limits their time, memory and concurrency, reports their progress, and trains the spam filters.
+//!
+//! Messages are identified by their position in a [`mailstore::front::MailboxView`].
+//!
+//! Must not know: any protocol, consensus, databases.
+
+mod error;
+mod excerpts;
+mod filter;
+mod layer;
+pub mod limits;
+mod operation;
+pub mod rows;
+mod search;
+mod sort;
+mod thread;
+mod transfer;
+
+pub use self::error::{Error, LimitExceeded};
+pub use self::filter::{AddressField, DayRange, Filter};
+pub use self::layer::MailLayer;
+pub use self::operation::{Cancelled, Observer, Progress};
+pub use self::transfer::Transfer;

@@ -1,0 +1,97 @@
+//! One running operation: its timeout, its progress reports, and its permit if it is heavy.
+
+use std::pin::pin;
+
+use futures::future::BoxFuture;
+use mail_model::AccountId;
+use net::budget::Turn;
+use tokio::time::{Instant, timeout};
+
+use crate::limits::{SEARCH_PROGRESS, SEARCH_WITHIN, TURN_CHECKED_EVERY, TURN_WITHIN};
+use crate::{Error, LimitExceeded, MailLayer};
+
+/// The caller's side of a long operation. It receives progress reports and may cancel the operation.
+pub trait Observer: Send {
+    /// Fails if the operation should stop. Called often, so it must be cheap.
+    fn check(&mut self) -> Result<(), Cancelled>;
+
+    /// Receives a report, for example to keep a client from timing out.
+    fn report(&mut self, progress: Progress) -> BoxFuture<'_, Result<(), Cancelled>>;
+}
+
+/// A progress report.
+#[derive(Debug)]
+pub enum Progress {
+    /// The operation still waits for a permit.
+    Waiting,
+    /// The operation still runs.
+    Searching,
+    /// The message at this position cannot be read. The search skips it.
+    Unreadable(usize, mailstore::StoreError),
+}
+
+/// The [`Observer`] has cancelled the operation.
+#[derive(Clone, Copy, Debug)]
+pub struct Cancelled;
+
+impl From<Cancelled> for Error {
+    fn from(_: Cancelled) -> Self {
+        Self::Cancelled
+    }
+}
+
+pub(crate) struct Operation<'a> {
+    pub(crate) layer: &'a MailLayer,
+    pub(crate) observer: &'a mut dyn Observer,
+    deadline: Instant,
+    next_report: Instant,
+}
+
+impl<'a> Operation<'a> {
+    pub(crate) fn start(layer: &'a MailLayer, observer: &'a mut dyn Observer) -> Self {
+        let now = Instant::now();
+        Self {
+            layer,
+            observer,
+            deadline: now + SEARCH_WITHIN,
+            next_report: now + SEARCH_PROGRESS,
+        }
+    }
+
+    /// Fails after a cancellation or the timeout. Sends a progress report when one is due.
+    pub(crate) async fn check(&mut self) -> Result<(), Error> {
+        self.observer.check()?;
+        let now = Instant::now();
+        if now >= self.deadline {
+            return Err(LimitExceeded::SearchTime.into());
+        }
+        if now >= self.next_report {
+            self.next_report = now + SEARCH_PROGRESS;
+            self.observer.report(Progress::Searching).await?;
+        }
+        Ok(())
+    }
+
+    /// Waits for a permit if the operation is heavy.
+    ///
+    /// Reading many messages for a client takes no permit: a slow connection would hold it for too long.
+    pub(crate) async fn permit_if(&mut self, is_heavy: bool, account: AccountId) -> Result<Option<Turn>, Error> {
+        if !is_heavy {
+            return Ok(None);
+        }
+        let mut permit = pin!(self.layer.budgets.turns.take(account));
+        let started = Instant::now();
+        let mut last_report = started;
+        while started.elapsed() < TURN_WITHIN {
+            if let Ok(permit) = timeout(TURN_CHECKED_EVERY, &mut permit).await {
+                return Ok(Some(permit));
+            }
+            self.observer.check()?;
+            if last_report.elapsed() >= SEARCH_PROGRESS {
+                last_report = Instant::now();
+                self.observer.report(Progress::Waiting).await?;
+            }
+        }
+        Err(Error::Busy)
+    }
+}

@@ -1,0 +1,163 @@
+//! Compiles a [`Filter`] for evaluation against many messages: keywords and strings become indexes.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use mail_message::limits::SEARCH_KEY_BYTES_MAX;
+use mail_message::{SearchScope, TextMatch};
+use mail_model::{ModSeq, NumberRanges, SystemFlags};
+use mailstore::front::MailboxView;
+
+use super::facts::Facts;
+use crate::limits::SEARCH_STRINGS_MAX;
+use crate::{AddressField, Filter, LimitExceeded};
+
+/// The compiled filter of one search.
+pub(super) struct Criteria {
+    root: Test,
+    needs_rows: bool,
+    /// Strings that are looked for in the message.
+    pub(super) strings: Vec<(SearchScope, String)>,
+    /// Fields of its header, with the texts looked for in them.
+    pub(super) fields: Vec<(String, TextMatch)>,
+    /// How many of these are read only if the envelope is inconclusive.
+    lists: usize,
+}
+
+/// One predicate on a message.
+pub(super) enum Test {
+    All,
+    Nothing,
+    And(Vec<Test>),
+    Or(Box<Test>, Box<Test>),
+    Not(Box<Test>),
+    Has(SystemFlags),
+    Recent,
+    /// By its number in the mailbox.
+    Keyword(usize),
+    Uid(Arc<NumberRanges>),
+    /// In days since 1970, like `Sent` and `Saved`.
+    Received(Range<i64>),
+    Sent(Range<i64>),
+    /// At this second since 1970, or before.
+    ReceivedBy(i64),
+    /// The modseq of its row is at least this.
+    ModSeq(ModSeq),
+    Saved(Range<i64>),
+    EmailId(String),
+    ThreadId(String),
+    Larger(u64),
+    Smaller(u64),
+    Subject(TextMatch),
+    /// With its number in [`Criteria::fields`], for lists of which the envelope has a part only.
+    Address(AddressField, TextMatch, usize),
+    /// By its number in [`Criteria::fields`].
+    Field(usize),
+    /// By its number in [`Criteria::strings`].
+    Text(usize),
+}
+
+impl Criteria {
+    pub(super) fn new(filter: &Filter, view: &MailboxView) -> Result<Self, LimitExceeded> {
+        let mut criteria = Self {
+            root: Test::All,
+            needs_rows: false,
+            strings: Vec::new(),
+            fields: Vec::new(),
+            lists: 0,
+        };
+        criteria.root = criteria.test(filter, view)?;
+        Ok(criteria)
+    }
+
+    /// Whether hot rows can decide anything.
+    pub(super) fn needs_rows(&self) -> bool {
+        self.needs_rows
+    }
+
+    /// Whether the message matches. `None` if the facts are not yet sufficient.
+    pub(super) fn holds(&self, facts: &Facts<'_>) -> Option<bool> {
+        facts.hold(&self.root)
+    }
+
+    fn test(&mut self, filter: &Filter, view: &MailboxView) -> Result<Test, LimitExceeded> {
+        Ok(match filter {
+            Filter::All => Test::All,
+            Filter::And(filters) => {
+                let tests = filters.iter().map(|filter| self.test(filter, view));
+                Test::And(tests.collect::<Result<_, _>>()?)
+            }
+            Filter::Or(one, other) => Test::Or(Box::new(self.test(one, view)?), Box::new(self.test(other, view)?)),
+            Filter::Not(filter) => Test::Not(Box::new(self.test(filter, view)?)),
+            Filter::Flag(flag) => Test::Has(*flag),
+            Filter::Keyword(keyword) => {
+                let index = view.keywords().iter().position(|known| known == keyword);
+                index.map_or(Test::Nothing, Test::Keyword)
+            }
+            Filter::Recent => Test::Recent,
+            Filter::Uid(uids) => Test::Uid(uids.clone()),
+            Filter::Received(days) => self.of_row(Test::Received(days.epoch_days())),
+            Filter::ReceivedUntil(second) => self.of_row(Test::ReceivedBy(*second)),
+            Filter::Sent(days) => Test::Sent(days.epoch_days()),
+            Filter::Saved(days) => Test::Saved(days.epoch_days()),
+            // A row may be newer than the view, but the caller never sees such a modseq.
+            Filter::ModSeq(modseq) if *modseq > view.known() => Test::Nothing,
+            Filter::ModSeq(modseq) => self.of_row(Test::ModSeq(*modseq)),
+            Filter::EmailId(id) => Test::EmailId(id.clone()),
+            Filter::ThreadId(id) => Test::ThreadId(id.clone()),
+            Filter::Larger(size) => self.of_row(Test::Larger(*size)),
+            Filter::Smaller(size) => self.of_row(Test::Smaller(*size)),
+            Filter::Subject(text) => Test::Subject(self.text_match(text)?),
+            Filter::Address(field, text) => self.address(*field, text)?,
+            Filter::Header(name, text) => {
+                let text = self.text_match(text)?;
+                self.fields.push((name.clone(), text));
+                Test::Field(self.fields.len() - 1)
+            }
+            Filter::Text(scope, text) => self.text(*scope, text)?,
+        })
+    }
+
+    fn of_row(&mut self, test: Test) -> Test {
+        self.needs_rows = true;
+        test
+    }
+
+    fn address(&mut self, field: AddressField, text: &str) -> Result<Test, LimitExceeded> {
+        let text = self.text_match(text)?;
+        self.fields.push((field.name().to_owned(), text.clone()));
+        self.lists += 1;
+        Ok(Test::Address(field, text, self.fields.len() - 1))
+    }
+
+    fn text(&mut self, scope: SearchScope, text: &str) -> Result<Test, LimitExceeded> {
+        check_len(text)?;
+        // It is in every message, also in one without text.
+        if text.is_empty() {
+            return Ok(Test::All);
+        }
+        self.strings.push((scope, text.to_owned()));
+        self.check_count()?;
+        Ok(Test::Text(self.strings.len() - 1))
+    }
+
+    fn text_match(&self, text: &str) -> Result<TextMatch, LimitExceeded> {
+        check_len(text)?;
+        self.check_count()?;
+        Ok(TextMatch::new(text))
+    }
+
+    fn check_count(&self) -> Result<(), LimitExceeded> {
+        if self.strings.len() + self.fields.len() - self.lists > SEARCH_STRINGS_MAX {
+            return Err(LimitExceeded::SearchStrings);
+        }
+        Ok(())
+    }
+}
+
+fn check_len(text: &str) -> Result<(), LimitExceeded> {
+    if text.len() > SEARCH_KEY_BYTES_MAX {
+        return Err(LimitExceeded::SearchStringLength);
+    }
+    Ok(())
+}

@@ -1,0 +1,24 @@
+//! The state that the queue runners of a node share.
+
+use std::sync::Arc;
+
+use delivery::Notifier;
+use delivery::log::DeliveryLog;
+use node_base::settings::Settings;
+use node_base::time_zone::ClusterZone;
+use tokio::sync::{Semaphore, watch};
+
+/// The services and permits that queue runners and their tasks use.
+pub(super) struct OutboundContext<P> {
+    pub(super) post: P,
+    pub(super) notifier: Notifier,
+    pub(super) delivery_log: DeliveryLog,
+    pub(super) settings: Settings,
+    pub(super) zone: ClusterZone,
+    /// Turns true when the node stops.
+    pub(super) stopping: watch::Receiver<bool>,
+    /// One permit for each recipient under a claim.
+    pub(super) places: Arc<Semaphore>,
+    /// One permit for each DSN that is being written.
+    pub(super) desks: Semaphore,
+}
