@@ -1,6 +1,6 @@
-# The commands of Holdfast. Each sees first to the system packages that it needs.
+# The commands of Holdfast. Each first installs the system packages that it needs.
 
-# Another clone with other changes needs another one: cargo would take what is built there for what is built here.
+# Give each clone its own target directory: cargo would mistake the artifacts of one for those of another.
 export CARGO_TARGET_DIR ?= $(HOME)/.cache/holdfast/target
 
 SEED ?= 1
@@ -24,28 +24,31 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
-.PHONY: help deps deps-test deps-micro deps-bench build install tarball deb demo test bench bench-micro profile chaos openings simulate imap-model outages strict-receiver upgrade-test fuzz
+.PHONY: help deps deps-test deps-micro deps-bench build build-all build-tests release install tarball deb demo test test-long bench bench-micro profile chaos openings simulate imap-model outages strict-receiver upgrade-test fuzz
 
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
-	@echo "make test         build everything and run the whole suite"
+	@echo "make test         build everything and run the test suite"
+	@echo "make test-long    run the long scenarios that make test skips"
+	@echo "make build        build the two programs as the demo and the tests use them"
+	@echo "make release      build them as make install, tarball and deb ship them"
 	@echo "make bench        measure every goal and its floor, beside Dovecot: 45 minutes; ARGS=mixed is one part, ARGS=--help lists them"
 	@echo "                  FROM=66f3db8 compares rate and CPU with the programs of that commit"
-	@echo "make bench-micro  count instructions of the hot paths; fails when one got a tenth dearer; ARGS=--update takes the new counts"
+	@echo "make bench-micro  count instructions of the hot paths; fails if one costs 10 % more; ARGS=--update takes the new counts"
 	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""
-	@echo "make chaos        strike real clusters while mail comes in: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
+	@echo "make chaos        inject faults into real clusters while mail arrives: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
 	@echo "make openings     open a shelf under each single fault of a read, a listing or a file; needs /dev/fuse and root"
 	@echo "make routes       send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS; needs root, and installs Postfix"
-	@echo "make beside-postfix  compare what Holdfast and Postfix make of awkward mail, on every way in and out; needs root, and installs Postfix"
+	@echo "make beside-postfix  compare how Holdfast and Postfix handle unusual mail, inbound and outbound; needs root, and installs Postfix"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20"
-	@echo "make imap-model   judge IMAP sessions by a model, in the simulator: SEED=1 RUNS=1000; ARGS=--real kills real nodes instead"
-	@echo "make outages      measure how long groups take no writes when what leads them fails: HARM=link-cut TIMES=20; or kill, hang"
+	@echo "make imap-model   check IMAP sessions against a model, in the simulator: SEED=1 RUNS=1000; ARGS=--real kills real nodes instead"
+	@echo "make outages      measure how long writes stall when a leader fails: HARM=link-cut TIMES=20; or kill, hang"
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
-	@echo "make strict-receiver  spoil each DNS record for sending, before a receiver that demands what large providers do; needs root"
+	@echo "make strict-receiver  break each DNS record for sending, and test with a receiver as strict as large providers; needs root"
 	@echo "make install      build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
 	@echo "make tarball      the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
 	@echo "make deb          the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
-	@echo "make fuzz         feed parsers, frames and records with what breaks them: SECONDS=60 each, TARGETS=\"imap mime\""
+	@echo "make fuzz         fuzz the parsers, frames and records: SECONDS=60 each, TARGETS=\"imap mime\""
 	@echo "make deps         install the system packages that building needs"
 
 deps:
@@ -71,13 +74,17 @@ build: deps
 build-all: deps
 	cargo build --locked --workspace --bins
 
-# A directory with programs that are built already, such as by another user: make install BUILT=target/debug
+# The same build as that of `cargo install`. Without --workspace, no crate gets the features that only tests need.
+release: deps
+	cargo build --locked --release -p node -p cli
+
+# A directory with programs that are already built, for example by another user: make install BUILT=target/release
 ifndef BUILT
-BUILT := $(CARGO_TARGET_DIR)/debug
-install: build
+BUILT := $(CARGO_TARGET_DIR)/release
+install: release
 endif
 
-# Line numbers stay out, which halves the programs; the names of functions stay in for a backtrace.
+# Function names stay in the programs, for backtraces.
 install:
 	install -d $(addprefix $(DESTDIR),$(BINDIR) $(DOCDIR) $(SYSTEMDDIR) $(SYSUSERSDIR) $(TMPFILESDIR))
 	for program in holdfast holdfast-node; do \
@@ -135,7 +142,14 @@ build-tests: deps-test build-all
 test: deps-test
 	$(RUN_TESTS) --workspace --locked
 
-bench: deps-bench build-all
+# Needs cargo-nextest; without it, `make test` runs these tests too.
+test-long: deps-test
+	cargo nextest run --workspace --locked --profile long
+
+# The benchmarks measure the release build.
+bench profile: export BENCH_PROGRAMS := $(CARGO_TARGET_DIR)/release
+
+bench: deps-bench build-all release
 ifdef FROM
 	older=$$(.ci/older $(FROM)) && $(CARGO_TARGET_DIR)/debug/bench $(ARGS) --beside "$$older"
 else
@@ -145,7 +159,7 @@ endif
 bench-micro: deps-micro build-all
 	$(CARGO_TARGET_DIR)/debug/bench micro $(ARGS)
 
-profile: build-all
+profile: build-all release
 	benches/profile $(CARGO_TARGET_DIR)/debug/bench $(ARGS)
 
 chaos: RUNS ?= 1

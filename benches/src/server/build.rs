@@ -21,12 +21,12 @@ pub(crate) struct Build {
 }
 
 impl Build {
-    /// The programs in the directory of this one.
+    /// The programs to measure: those in the directory `BENCH_PROGRAMS`, or else those beside this program.
     pub(crate) fn own() -> anyhow::Result<Self> {
         let mut dir = std::env::current_exe().context("find this program")?;
         dir.pop();
         Ok(Self {
-            dir,
+            dir: std::env::var_os("BENCH_PROGRAMS").map_or(dir, PathBuf::from),
             is_second: false,
             clock: Clock::default(),
         })

@@ -257,16 +257,15 @@ fn assert_goes_on(archive: &Path) {
 fn what_each_release_has_stored_is_whole_and_goes_on() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("released");
     archives(&dir).iter().for_each(|archive| assert_goes_on(archive));
+    let larger = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/released");
+    if larger.is_dir() {
+        assert_described_archives_are_intact(&larger);
+    }
 }
 
-/// Tests larger archives, if they are present beside the project, with a program that lists their contents.
-#[test]
-fn what_is_kept_beside_the_project_is_whole() {
-    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/released");
-    if !dir.is_dir() {
-        return;
-    }
-    for archive in archives(&dir) {
+/// Compares each archive in `dir` with its expected description, which the program `describe` there produces.
+fn assert_described_archives_are_intact(dir: &Path) {
+    for archive in archives(dir) {
         let expected = fs::read_to_string(archive.to_string_lossy().replace(".tar.zst", ".expected.json"));
         let expected = expected.expect("it is beside the archive");
         let accounts = expected.matches("\"subscribed\": ").count().to_string();

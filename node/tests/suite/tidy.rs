@@ -50,7 +50,8 @@ const SERVICE_ARROWS: &[(&str, &[&str])] = &[
     ("mail-session", &["auth", "net", "node-base"]),
     ("dkim", &["membership", "net", "node-base"]),
     ("screening", &["dkim", "net", "node-base"]),
-    ("delivery", &["dkim", "net", "node-base", "screening", "smtp-wire"]),
+    ("delivery", &["dkim", "net", "node-base", "screening"]),
+    ("mailbox", &["net", "node-base", "screening"]),
     (
         "outbound",
         &["delivery", "dkim", "membership", "net", "node-base", "smtp-wire"],
@@ -76,10 +77,9 @@ const SERVICE_ARROWS: &[(&str, &[&str])] = &[
             "auth",
             "imap-wire",
             "mail-session",
+            "mailbox",
             "net",
             "node-base",
-            "screening",
-            "smtp-wire",
         ],
     ),
     ("pop3-server", &["auth", "mail-session", "net", "pop3-wire"]),
@@ -325,12 +325,12 @@ fn texts() -> impl Iterator<Item = (String, String)> {
     })
 }
 
-fn sources() -> impl Iterator<Item = (String, String)> {
+pub(crate) fn sources() -> impl Iterator<Item = (String, String)> {
     texts().filter(|(path, _)| path.ends_with(".rs"))
 }
 
 /// Fails with all findings at once.
-fn none(rule: &str, findings: Vec<String>) {
+pub(crate) fn none(rule: &str, findings: Vec<String>) {
     assert!(findings.is_empty(), "{rule}:\n  {}", findings.join("\n  "));
 }
 
@@ -411,6 +411,17 @@ fn dependencies_stay_where_they_belong() {
         }
     }
     none("dependencies out of place", findings);
+}
+
+#[test]
+fn the_shipped_programs_have_no_features_for_tests() {
+    let tree = cargo(&["tree", "-p", "node", "-p", "cli", "--edges", "normal", "--prefix", "none", "--format", "{p}|{f}"]);
+    assert!(tree.contains("\nmailstore "), "{tree}");
+    let has_test_feature = |line: &&str| {
+        let (_, features) = line.trim_end_matches(" (*)").split_once('|').unwrap_or_default();
+        features.split(',').any(|feature| ["testing", "simulation", "test-util", "fuzzing"].contains(&feature))
+    };
+    none("crates with features for tests", tree.lines().filter(has_test_feature).map(str::to_owned).collect());
 }
 
 #[test]

@@ -1,10 +1,11 @@
-//! The registry of state keys. Each table has a prefix byte, assigned here and never reused. Numbers are big-endian, so that keys
+//! Builds and parses the keys of all [tables](crate::tables). Numbers are big-endian, so that keys
 //! sort numerically. `docs/developer/formats.md` has the same table with the records.
 //!
 //! Invariants
 //! - No key starts with `0xFF`: those are replication's.
 //! - A key lists the row's owners in order: account, mailbox, message.
 
+use crate::tables::{self, AccountTable};
 use std::ops::Range;
 
 use mail_model::{AccountId, EntryName, LogIndex, MailboxId, ModSeq, Uid};
@@ -12,76 +13,6 @@ use replication::KeyRange;
 
 use crate::id::{DeliveryId, DeliveryKey, SenderToken, ThreadKey, UploadId};
 use crate::record::{Lane, OutboundName};
-
-const ACCOUNT: u8 = 0x01;
-const MAILBOX: u8 = 0x02;
-const NAME: u8 = 0x03;
-const SUBSCRIPTION: u8 = 0x04;
-const HOT: u8 = 0x05;
-const COLD: u8 = 0x06;
-const CHANGE: u8 = 0x07;
-const TOMBSTONE: u8 = 0x08;
-const DUE: u8 = 0x09;
-const BODY: u8 = 0x0A;
-const STRUCTURE: u8 = 0x0B;
-const PIECE: u8 = 0x0C;
-const UPLOAD: u8 = 0x0D;
-const UPLOAD_PIECE: u8 = 0x0E;
-const KEYWORDS: u8 = 0x0F;
-const THREAD: u8 = 0x10;
-const UIDL: u8 = 0x11;
-const MAILDROP: u8 = 0x12;
-const DELIVERY: u8 = 0x13;
-const QUEUED: u8 = 0x14;
-const QUEUE_DUE: u8 = 0x15;
-const ERASED: u8 = 0x16;
-const KEPT: u8 = 0x17;
-const REPLY: u8 = 0x18;
-const REMAINS: u8 = 0x19;
-const BARE: u8 = 0x1A;
-const OUTBOUND_SUMMARY: u8 = 0x1B;
-const OUTBOUND_MESSAGE: u8 = 0x1C;
-const OUTBOUND_ROW: u8 = 0x1D;
-const LANE: u8 = 0x1E;
-const TAKEN: u8 = 0x1F;
-const ALLOWANCE: u8 = 0x20;
-const ENTRY: u8 = 0x21;
-const ENTRY_VALUE: u8 = 0x22;
-const METADATA: u8 = 0x23;
-const DELETION: u8 = 0x28;
-const DELETED_MESSAGE: u8 = 0x29;
-const DELETED_TOTAL: u8 = 0x2A;
-const DELETION_AGE: u8 = 0x2B;
-const UNDELIVERABLE: u8 = 0x2C;
-const UNDELIVERABLE_TOTAL: u8 = 0x2D;
-const STORED_SENDER: u8 = 0x2E;
-
-/// The tables whose keys begin with an account. They hold all of an account's rows.
-const OF_ACCOUNT: [u8; 23] = [
-    ACCOUNT,
-    MAILBOX,
-    NAME,
-    SUBSCRIPTION,
-    HOT,
-    COLD,
-    CHANGE,
-    TOMBSTONE,
-    KEYWORDS,
-    THREAD,
-    UIDL,
-    MAILDROP,
-    DELIVERY,
-    KEPT,
-    REPLY,
-    REMAINS,
-    BARE,
-    ENTRY,
-    ENTRY_VALUE,
-    METADATA,
-    DELETION,
-    DELETED_MESSAGE,
-    DELETED_TOTAL,
-];
 
 /// Builds a key from its table and parts.
 struct Key(Vec<u8>);
@@ -93,11 +24,11 @@ impl Key {
         Self(key)
     }
 
-    fn account(table: u8, account: AccountId) -> Self {
-        Self::table(table).number(account.0)
+    fn account(table: AccountTable, account: AccountId) -> Self {
+        Self::table(table.prefix()).number(account.0)
     }
 
-    fn mailbox(table: u8, account: AccountId, mailbox: MailboxId) -> Self {
+    fn mailbox(table: AccountTable, account: AccountId, mailbox: MailboxId) -> Self {
         Self::account(table, account).number(mailbox.0)
     }
 
@@ -111,7 +42,7 @@ impl Key {
             Lane::For(node) => (1, node.0),
             Lane::ClaimedBy(node) => (2, node.0),
         };
-        Self::table(LANE).bytes(&[kind]).bytes(&node)
+        Self::table(tables::SUB_QUEUE).bytes(&[kind]).bytes(&node)
     }
 
     fn outbound_message(self, name: OutboundName) -> Self {
@@ -138,23 +69,23 @@ impl Key {
 
 /// The account itself.
 pub(crate) fn account(account: AccountId) -> Vec<u8> {
-    Key::account(ACCOUNT, account).0
+    Key::account(AccountTable::Account, account).0
 }
 
 /// All accounts.
 pub(crate) fn accounts() -> KeyRange {
-    Key::table(ACCOUNT).range()
+    Key::table(AccountTable::Account.prefix()).range()
 }
 
 /// All rows of an account, table by table, in the order of their keys.
 pub(crate) fn all_of(account: AccountId) -> impl Iterator<Item = KeyRange> {
     let range = move |table| Key::account(table, account).range();
-    OF_ACCOUNT.into_iter().map(range)
+    AccountTable::ALL.iter().copied().map(range)
 }
 
 /// The mark of an erased account.
 pub(crate) fn erased(account: AccountId) -> Vec<u8> {
-    Key::account(ERASED, account).0
+    Key::table(tables::ERASED).number(account.0).0
 }
 
 /// The account in a key that begins with one.
@@ -163,11 +94,11 @@ pub(crate) fn account_of(key: &[u8]) -> Option<AccountId> {
 }
 
 pub(crate) fn mailbox(account: AccountId, mailbox: MailboxId) -> Vec<u8> {
-    Key::mailbox(MAILBOX, account, mailbox).0
+    Key::mailbox(AccountTable::Mailbox, account, mailbox).0
 }
 
 pub(crate) fn mailboxes(account: AccountId) -> KeyRange {
-    Key::account(MAILBOX, account).range()
+    Key::account(AccountTable::Mailbox, account).range()
 }
 
 /// The mailbox in a key that begins with account and mailbox.
@@ -177,23 +108,23 @@ pub(crate) fn mailbox_of(key: &[u8]) -> Option<MailboxId> {
 
 /// The mailbox called `leaf` below `parent`; parent 0 is the top.
 pub(crate) fn name(account: AccountId, parent: MailboxId, leaf: &str) -> Vec<u8> {
-    Key::mailbox(NAME, account, parent).bytes(leaf.as_bytes()).0
+    Key::mailbox(AccountTable::Name, account, parent).bytes(leaf.as_bytes()).0
 }
 
 pub(crate) fn children(account: AccountId, parent: MailboxId) -> KeyRange {
-    Key::mailbox(NAME, account, parent).range()
+    Key::mailbox(AccountTable::Name, account, parent).range()
 }
 
 pub(crate) fn names(account: AccountId) -> KeyRange {
-    Key::account(NAME, account).range()
+    Key::account(AccountTable::Name, account).range()
 }
 
 pub(crate) fn subscription(account: AccountId, name: &str) -> Vec<u8> {
-    Key::account(SUBSCRIPTION, account).bytes(name.as_bytes()).0
+    Key::account(AccountTable::Subscription, account).bytes(name.as_bytes()).0
 }
 
 pub(crate) fn subscriptions(account: AccountId) -> KeyRange {
-    Key::account(SUBSCRIPTION, account).range()
+    Key::account(AccountTable::Subscription, account).range()
 }
 
 /// What follows table and account in a key.
@@ -202,38 +133,38 @@ pub(crate) fn after_account(key: &[u8]) -> &[u8] {
 }
 
 pub(crate) fn hot(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
-    Key::mailbox(HOT, account, mailbox).uid(uid.get()).0
+    Key::mailbox(AccountTable::Hot, account, mailbox).uid(uid.get()).0
 }
 
 pub(crate) fn is_hot(key: &[u8]) -> bool {
-    key.first() == Some(&HOT)
+    key.first() == Some(&AccountTable::Hot.prefix())
 }
 
 /// Hot rows of all accounts.
 pub(crate) fn all_hots() -> KeyRange {
-    Key::table(HOT).range()
+    Key::table(AccountTable::Hot.prefix()).range()
 }
 
 /// Hot rows from `from` to the end of the mailbox.
 pub(crate) fn hots(account: AccountId, mailbox: MailboxId, from: u32) -> KeyRange {
-    tail(HOT, account, mailbox, &from.to_be_bytes())
+    tail(AccountTable::Hot, account, mailbox, &from.to_be_bytes())
 }
 
 /// Hot rows of the UIDs `from` to `to`, both included.
 pub(crate) fn hots_between(account: AccountId, mailbox: MailboxId, from: u32, to: u32) -> KeyRange {
     let mut range = hots(account, mailbox, from);
     if let Some(past) = to.checked_add(1) {
-        range.to = Some(Key::mailbox(HOT, account, mailbox).uid(past).0);
+        range.to = Some(Key::mailbox(AccountTable::Hot, account, mailbox).uid(past).0);
     }
     range
 }
 
 pub(crate) fn cold(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
-    Key::mailbox(COLD, account, mailbox).uid(uid.get()).0
+    Key::mailbox(AccountTable::Cold, account, mailbox).uid(uid.get()).0
 }
 
 pub(crate) fn colds(account: AccountId, mailbox: MailboxId) -> KeyRange {
-    Key::mailbox(COLD, account, mailbox).range()
+    Key::mailbox(AccountTable::Cold, account, mailbox).range()
 }
 
 /// The UID of a hot, cold or tombstone row, or of a deleted message.
@@ -243,14 +174,14 @@ pub(crate) fn uid_of(key: &[u8]) -> Option<Uid> {
 }
 
 pub(crate) fn change(account: AccountId, mailbox: MailboxId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
-    Key::mailbox(CHANGE, account, mailbox).number(modseq.0).uid(uid.get()).0
+    Key::mailbox(AccountTable::Change, account, mailbox).number(modseq.0).uid(uid.get()).0
 }
 
 /// Changes from (`modseq`, `uid`) on.
 pub(crate) fn changes(account: AccountId, mailbox: MailboxId, modseq: ModSeq, uid: u32) -> KeyRange {
     let mut from = modseq.0.to_be_bytes().to_vec();
     from.extend_from_slice(&uid.to_be_bytes());
-    tail(CHANGE, account, mailbox, &from)
+    tail(AccountTable::Change, account, mailbox, &from)
 }
 
 /// Modseq and UID of a change.
@@ -260,25 +191,25 @@ pub(crate) fn change_of(key: &[u8]) -> Option<(ModSeq, Uid)> {
 }
 
 pub(crate) fn tombstone(account: AccountId, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
-    Key::mailbox(TOMBSTONE, account, mailbox).uid(uid.get()).0
+    Key::mailbox(AccountTable::Tombstone, account, mailbox).uid(uid.get()).0
 }
 
 pub(crate) fn is_tombstone(key: &[u8]) -> bool {
-    key.first() == Some(&TOMBSTONE)
+    key.first() == Some(&AccountTable::Tombstone.prefix())
 }
 
 /// Tombstones of all accounts.
 pub(crate) fn all_tombstones() -> KeyRange {
-    Key::table(TOMBSTONE).range()
+    Key::table(AccountTable::Tombstone.prefix()).range()
 }
 
 pub(crate) fn tombstones(account: AccountId, mailbox: MailboxId) -> KeyRange {
-    Key::mailbox(TOMBSTONE, account, mailbox).range()
+    Key::mailbox(AccountTable::Tombstone, account, mailbox).range()
 }
 
 /// A message that the change `modseq` expunged, while its body is retained.
 pub(crate) fn kept(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
-    Key::account(KEPT, account)
+    Key::account(AccountTable::RetainedBody, account)
         .number(modseq.0)
         .number(mailbox.0)
         .uid(uid.get())
@@ -287,10 +218,10 @@ pub(crate) fn kept(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: 
 
 /// Retained expunged messages from the change `modseq` on.
 pub(crate) fn kept_since(account: AccountId, modseq: ModSeq) -> KeyRange {
-    let from = Key::account(KEPT, account).number(modseq.0).0;
+    let from = Key::account(AccountTable::RetainedBody, account).number(modseq.0).0;
     KeyRange {
         from,
-        to: Key::account(KEPT, account).range().to,
+        to: Key::account(AccountTable::RetainedBody, account).range().to,
     }
 }
 
@@ -300,12 +231,12 @@ pub(crate) fn kept_of(key: &[u8]) -> Option<(ModSeq, MailboxId, Uid)> {
 }
 
 pub(crate) fn remains(account: AccountId) -> Vec<u8> {
-    Key::account(REMAINS, account).0
+    Key::account(AccountTable::TombstoneTotal, account).0
 }
 
 /// A tombstone without a body. An account numbers them in the order in which their bodies were released.
 pub(crate) fn bare(account: AccountId, number: u64) -> Vec<u8> {
-    Key::account(BARE, account).number(number).0
+    Key::account(AccountTable::BodylessTombstone, account).number(number).0
 }
 
 pub(crate) fn bares(account: AccountId, numbers: Range<u64>) -> KeyRange {
@@ -318,30 +249,30 @@ pub(crate) fn bare_of(key: &[u8]) -> Option<u64> {
 
 /// The deletion made by the change `modseq`, while it is retained for undelete.
 pub(crate) fn deletion(account: AccountId, modseq: ModSeq) -> Vec<u8> {
-    Key::account(DELETION, account).number(modseq.0).0
+    Key::account(AccountTable::Deletion, account).number(modseq.0).0
 }
 
 /// Deletions from the change `modseq` on.
 pub(crate) fn deletions_since(account: AccountId, modseq: ModSeq) -> KeyRange {
     KeyRange {
         from: deletion(account, modseq),
-        to: Key::account(DELETION, account).range().to,
+        to: Key::account(AccountTable::Deletion, account).range().to,
     }
 }
 
 /// The change in the key of a deletion; `None` for any other key.
 pub(crate) fn deletion_of(key: &[u8]) -> Option<ModSeq> {
-    number_at(key, 9).filter(|_| key[0] == DELETION).map(ModSeq)
+    number_at(key, 9).filter(|_| key[0] == AccountTable::Deletion.prefix()).map(ModSeq)
 }
 
 /// A message that the change `modseq` expunged, while it is retained for undelete.
 pub(crate) fn deleted_message(account: AccountId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
-    Key::account(DELETED_MESSAGE, account).number(modseq.0).uid(uid.get()).0
+    Key::account(AccountTable::DeletedMessage, account).number(modseq.0).uid(uid.get()).0
 }
 
 /// Those from the UID `from` on.
 pub(crate) fn deleted_messages(account: AccountId, modseq: ModSeq, from: u32) -> KeyRange {
-    let of_change = || Key::account(DELETED_MESSAGE, account).number(modseq.0);
+    let of_change = || Key::account(AccountTable::DeletedMessage, account).number(modseq.0);
     KeyRange {
         from: of_change().uid(from).0,
         to: of_change().range().to,
@@ -354,21 +285,21 @@ pub(crate) fn deleted_message_of(key: &[u8]) -> Option<(AccountId, ModSeq)> {
 }
 
 pub(crate) fn is_deleted_message(key: &[u8]) -> bool {
-    key.first() == Some(&DELETED_MESSAGE)
+    key.first() == Some(&AccountTable::DeletedMessage.prefix())
 }
 
 /// Deleted messages of all accounts.
 pub(crate) fn all_deleted_messages() -> KeyRange {
-    Key::table(DELETED_MESSAGE).range()
+    Key::table(AccountTable::DeletedMessage.prefix()).range()
 }
 
 pub(crate) fn deleted_total(account: AccountId) -> Vec<u8> {
-    Key::account(DELETED_TOTAL, account).0
+    Key::account(AccountTable::DeletedTotal, account).0
 }
 
 /// Indexes the deletions of all accounts by log time.
 pub(crate) fn deletion_age(deleted_ms: u64, account: AccountId, modseq: ModSeq) -> Vec<u8> {
-    Key::table(DELETION_AGE)
+    Key::table(tables::DELETION_AGE)
         .number(deleted_ms)
         .number(account.0)
         .number(modseq.0)
@@ -378,8 +309,8 @@ pub(crate) fn deletion_age(deleted_ms: u64, account: AccountId, modseq: ModSeq) 
 /// What was deleted by `deleted_ms`, the oldest first.
 pub(crate) fn deletions_by(deleted_ms: u64) -> KeyRange {
     KeyRange {
-        from: Key::table(DELETION_AGE).0,
-        to: Key::table(DELETION_AGE).number(deleted_ms).range().to,
+        from: Key::table(tables::DELETION_AGE).0,
+        to: Key::table(tables::DELETION_AGE).number(deleted_ms).range().to,
     }
 }
 
@@ -390,12 +321,12 @@ pub(crate) fn deletion_age_of(key: &[u8]) -> Option<(u64, AccountId, ModSeq)> {
 
 /// A task that is due once log time has passed `due_ms`. `what` is an encoded [`crate::record::Due`].
 pub(crate) fn due(due_ms: u64, what: &[u8]) -> Vec<u8> {
-    Key::table(DUE).number(due_ms).bytes(what).0
+    Key::table(tables::DUE).number(due_ms).bytes(what).0
 }
 
 /// What is due by `now_ms`.
 pub(crate) fn due_by(now_ms: u64) -> KeyRange {
-    KeyRange::new(Key::table(DUE).0, Key::table(DUE).number(now_ms.saturating_add(1)).0)
+    KeyRange::new(Key::table(tables::DUE).0, Key::table(tables::DUE).number(now_ms.saturating_add(1)).0)
 }
 
 pub(crate) fn due_of(key: &[u8]) -> &[u8] {
@@ -403,24 +334,24 @@ pub(crate) fn due_of(key: &[u8]) -> &[u8] {
 }
 
 pub(crate) fn body(body: LogIndex) -> Vec<u8> {
-    Key::table(BODY).number(body.0).0
+    Key::table(tables::BODY).number(body.0).0
 }
 
 pub(crate) fn bodies_from(body: LogIndex) -> KeyRange {
-    KeyRange::new(Key::table(BODY).number(body.0).0, Key::table(BODY + 1).0)
+    KeyRange::new(Key::table(tables::BODY).number(body.0).0, Key::table(tables::BODY + 1).0)
 }
 
 pub(crate) fn structure(body: LogIndex) -> Vec<u8> {
-    Key::table(STRUCTURE).number(body.0).0
+    Key::table(tables::STRUCTURE).number(body.0).0
 }
 
 /// A piece that is not the first one of a stored body.
 pub(crate) fn piece(piece: LogIndex) -> Vec<u8> {
-    Key::table(PIECE).number(piece.0).0
+    Key::table(tables::PIECE).number(piece.0).0
 }
 
 pub(crate) fn pieces_from(piece: LogIndex) -> KeyRange {
-    KeyRange::new(Key::table(PIECE).number(piece.0).0, Key::table(PIECE + 1).0)
+    KeyRange::new(Key::table(tables::PIECE).number(piece.0).0, Key::table(tables::PIECE + 1).0)
 }
 
 /// The log index in the key of a body or piece.
@@ -429,57 +360,57 @@ pub(crate) fn index_of(key: &[u8]) -> Option<LogIndex> {
 }
 
 pub(crate) fn upload(upload: UploadId) -> Vec<u8> {
-    Key::table(UPLOAD).bytes(&upload.0).0
+    Key::table(tables::UPLOAD).bytes(&upload.0).0
 }
 
 pub(crate) fn upload_piece(upload: UploadId, number: u32) -> Vec<u8> {
-    Key::table(UPLOAD_PIECE).bytes(&upload.0).uid(number).0
+    Key::table(tables::UPLOAD_PIECE).bytes(&upload.0).uid(number).0
 }
 
 /// Pieces of all uploads.
 pub(crate) fn all_upload_pieces() -> KeyRange {
-    Key::table(UPLOAD_PIECE).range()
+    Key::table(tables::UPLOAD_PIECE).range()
 }
 
 pub(crate) fn upload_pieces(upload: UploadId) -> KeyRange {
-    Key::table(UPLOAD_PIECE).bytes(&upload.0).range()
+    Key::table(tables::UPLOAD_PIECE).bytes(&upload.0).range()
 }
 
 pub(crate) fn keywords(account: AccountId, mailbox: MailboxId) -> Vec<u8> {
-    Key::mailbox(KEYWORDS, account, mailbox).0
+    Key::mailbox(AccountTable::Keywords, account, mailbox).0
 }
 
 pub(crate) fn thread(account: AccountId, thread_key: ThreadKey) -> Vec<u8> {
-    Key::account(THREAD, account).bytes(&thread_key.0).0
+    Key::account(AccountTable::Thread, account).bytes(&thread_key.0).0
 }
 
 pub(crate) fn reply(account: AccountId, slot: u32) -> Vec<u8> {
-    Key::account(REPLY, account).bytes(&slot.to_be_bytes()).0
+    Key::account(AccountTable::Reply, account).bytes(&slot.to_be_bytes()).0
 }
 
 pub(crate) fn uidl(account: AccountId, mailbox: MailboxId, uidl: &str) -> Vec<u8> {
-    Key::mailbox(UIDL, account, mailbox).bytes(uidl.as_bytes()).0
+    Key::mailbox(AccountTable::Uidl, account, mailbox).bytes(uidl.as_bytes()).0
 }
 
 pub(crate) fn uidls(account: AccountId, mailbox: MailboxId) -> KeyRange {
-    Key::mailbox(UIDL, account, mailbox).range()
+    Key::mailbox(AccountTable::Uidl, account, mailbox).range()
 }
 
 pub(crate) fn delivery(account: AccountId, delivery: DeliveryKey) -> Vec<u8> {
-    Key::account(DELIVERY, account).bytes(&delivery.0).0
+    Key::account(AccountTable::Delivery, account).bytes(&delivery.0).0
 }
 
 pub(crate) fn queued(key: DeliveryKey, delivery: DeliveryId) -> Vec<u8> {
-    Key::table(QUEUED).bytes(&key.0).bytes(&delivery.0).0
+    Key::table(tables::QUEUED).bytes(&key.0).bytes(&delivery.0).0
 }
 
 /// All queued deliveries with the delivery key `key`.
 pub(crate) fn queued_like(key: DeliveryKey) -> KeyRange {
-    Key::table(QUEUED).bytes(&key.0).range()
+    Key::table(tables::QUEUED).bytes(&key.0).range()
 }
 
 pub(crate) fn all_queued() -> KeyRange {
-    Key::table(QUEUED).range()
+    Key::table(tables::QUEUED).range()
 }
 
 /// Key and transaction in the key of a queued delivery.
@@ -488,18 +419,18 @@ pub(crate) fn queued_of(key: &[u8]) -> Option<(DeliveryKey, DeliveryId)> {
 }
 
 pub(crate) fn queue_due(next_ms: u64, key: DeliveryKey, delivery: DeliveryId) -> Vec<u8> {
-    Key::table(QUEUE_DUE).number(next_ms).bytes(&key.0).bytes(&delivery.0).0
+    Key::table(tables::QUEUE_DUE).number(next_ms).bytes(&key.0).bytes(&delivery.0).0
 }
 
 /// The queued deliveries that are due by `now_ms` and sort after `after`, which is a key of this table.
 pub(crate) fn queue_due_by(now_ms: u64, after: Option<&[u8]>) -> KeyRange {
-    let mut from = after.map_or_else(|| Key::table(QUEUE_DUE).0, <[u8]>::to_vec);
+    let mut from = after.map_or_else(|| Key::table(tables::QUEUE_DUE).0, <[u8]>::to_vec);
     if after.is_some() {
         from.push(0);
     }
     let to = now_ms.checked_add(1).map_or_else(
-        || Key::table(QUEUE_DUE + 1).0,
-        |past| Key::table(QUEUE_DUE).number(past).0,
+        || Key::table(tables::QUEUE_DUE + 1).0,
+        |past| Key::table(tables::QUEUE_DUE).number(past).0,
     );
     KeyRange::new(from, to)
 }
@@ -515,27 +446,27 @@ fn names_at(key: &[u8], at: usize) -> Option<(DeliveryKey, DeliveryId)> {
 }
 
 pub(crate) fn outbound_summary() -> Vec<u8> {
-    Key::table(OUTBOUND_SUMMARY).0
+    Key::table(tables::OUTBOUND_SUMMARY).0
 }
 
 /// The message that a row belongs to.
 pub(crate) fn outbound_message(name: OutboundName) -> Vec<u8> {
-    Key::table(OUTBOUND_MESSAGE).outbound_message(name).0
+    Key::table(tables::OUTBOUND_MESSAGE).outbound_message(name).0
 }
 
 pub(crate) fn outbound_messages() -> KeyRange {
-    Key::table(OUTBOUND_MESSAGE).range()
+    Key::table(tables::OUTBOUND_MESSAGE).range()
 }
 
 pub(crate) fn outbound_row(name: OutboundName) -> Vec<u8> {
-    Key::table(OUTBOUND_ROW).outbound_row(name).0
+    Key::table(tables::OUTBOUND_ROW).outbound_row(name).0
 }
 
 /// The rows of all messages that were queued from `queued_ms` on.
 pub(crate) fn outbound_rows_from(queued_ms: u64) -> KeyRange {
     KeyRange::new(
-        Key::table(OUTBOUND_ROW).number(queued_ms).0,
-        Key::table(OUTBOUND_ROW + 1).0,
+        Key::table(tables::OUTBOUND_ROW).number(queued_ms).0,
+        Key::table(tables::OUTBOUND_ROW + 1).0,
     )
 }
 
@@ -557,7 +488,7 @@ pub(crate) fn lane_from(lane: Lane, due_ms: u64) -> KeyRange {
 }
 
 pub(crate) fn lanes() -> KeyRange {
-    Key::table(LANE).range()
+    Key::table(tables::SUB_QUEUE).range()
 }
 
 /// Time and name in the key of an entry of a lane.
@@ -574,23 +505,23 @@ fn outbound_name_at(key: &[u8], at: usize) -> Option<OutboundName> {
 }
 
 pub(crate) fn undeliverable(name: OutboundName) -> Vec<u8> {
-    Key::table(UNDELIVERABLE).outbound_row(name).0
+    Key::table(tables::UNDELIVERABLE).outbound_row(name).0
 }
 
 pub(crate) fn all_undeliverable() -> KeyRange {
-    Key::table(UNDELIVERABLE).range()
+    Key::table(tables::UNDELIVERABLE).range()
 }
 
 pub(crate) fn undeliverable_total() -> Vec<u8> {
-    Key::table(UNDELIVERABLE_TOTAL).0
+    Key::table(tables::UNDELIVERABLE_TOTAL).0
 }
 
 pub(crate) fn stored_sender(token: SenderToken) -> Vec<u8> {
-    Key::table(STORED_SENDER).bytes(&token.0).0
+    Key::table(tables::STORED_SENDER).bytes(&token.0).0
 }
 
 pub(crate) fn stored_senders() -> KeyRange {
-    Key::table(STORED_SENDER).range()
+    Key::table(tables::STORED_SENDER).range()
 }
 
 pub(crate) fn stored_sender_of(key: &[u8]) -> Option<SenderToken> {
@@ -598,24 +529,24 @@ pub(crate) fn stored_sender_of(key: &[u8]) -> Option<SenderToken> {
 }
 
 pub(crate) fn taken(key: DeliveryKey) -> Vec<u8> {
-    Key::table(TAKEN).bytes(&key.0).0
+    Key::table(tables::OUTBOUND_ACCEPTED).bytes(&key.0).0
 }
 
 /// `originator` is an encoded [`crate::record::Originator`].
 pub(crate) fn allowance(originator: &[u8]) -> Vec<u8> {
-    Key::table(ALLOWANCE).bytes(originator).0
+    Key::table(tables::RATE_LIMIT).bytes(originator).0
 }
 
 /// A metadata entry. Mailbox 0 stands for the server.
 pub(crate) fn entry(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
-    Key::mailbox(ENTRY, account, mailbox).bytes(name.as_str().as_bytes()).0
+    Key::mailbox(AccountTable::Entry, account, mailbox).bytes(name.as_str().as_bytes()).0
 }
 
 /// The entries of one mailbox, or of all.
 pub(crate) fn entries(account: AccountId, mailbox: Option<MailboxId>) -> KeyRange {
     match mailbox {
-        Some(mailbox) => Key::mailbox(ENTRY, account, mailbox).range(),
-        None => Key::account(ENTRY, account).range(),
+        Some(mailbox) => Key::mailbox(AccountTable::Entry, account, mailbox).range(),
+        None => Key::account(AccountTable::Entry, account).range(),
     }
 }
 
@@ -624,24 +555,24 @@ pub(crate) fn entry_of(key: &[u8]) -> Option<(MailboxId, EntryName)> {
 }
 
 pub(crate) fn entry_value(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
-    Key::mailbox(ENTRY_VALUE, account, mailbox)
+    Key::mailbox(AccountTable::EntryValue, account, mailbox)
         .bytes(name.as_str().as_bytes())
         .0
 }
 
 pub(crate) fn entry_values(account: AccountId) -> KeyRange {
-    Key::account(ENTRY_VALUE, account).range()
+    Key::account(AccountTable::EntryValue, account).range()
 }
 
 pub(crate) fn metadata(account: AccountId) -> Vec<u8> {
-    Key::account(METADATA, account).0
+    Key::account(AccountTable::Metadata, account).0
 }
 
 pub(crate) fn maildrop(account: AccountId) -> Vec<u8> {
-    Key::account(MAILDROP, account).0
+    Key::account(AccountTable::Maildrop, account).0
 }
 
-fn tail(table: u8, account: AccountId, mailbox: MailboxId, from: &[u8]) -> KeyRange {
+fn tail(table: AccountTable, account: AccountId, mailbox: MailboxId, from: &[u8]) -> KeyRange {
     let all = Key::mailbox(table, account, mailbox).range();
     let from = Key::mailbox(table, account, mailbox).bytes(from).0;
     KeyRange { from, to: all.to }

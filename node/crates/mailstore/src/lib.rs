@@ -23,6 +23,7 @@ pub mod record;
 mod rejection;
 mod rows;
 mod state;
+mod tables;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 #[cfg(test)]

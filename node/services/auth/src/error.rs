@@ -1,5 +1,7 @@
 //! The ways in which a login fails.
 
+use cluster_directory::Unavailable;
+
 /// Why a log-in failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LoginError {

@@ -19,11 +19,11 @@ use jsonwebtoken::{AlgorithmFamily, Header, Validation};
 use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
 use serde_json::{Value, json};
 use tokio::sync::{Semaphore, watch};
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 
 use self::keys::Key;
 use super::limits::{
-    ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_EVERY, ISSUER_KEYS_TRIED_MAX, ISSUER_KEYS_WITHIN, TOKEN_CLOCK_SLACK_S,
+    ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_TRIED_MAX, ISSUER_KEYS_WITHIN, TOKEN_CLOCK_SLACK_S,
 };
 
 /// Validates tokens, and caches the issuer's public keys.

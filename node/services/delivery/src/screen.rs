@@ -15,7 +15,7 @@ use screening::{ContentWriter, Disposition, Envelope, Finding, Recipient, Verdic
 use super::record::MessageInfo;
 use super::resolve::Destination;
 use super::transaction::AcceptedRecipient;
-use super::{Answer, Refusal, Transaction};
+use super::{Refusal, Transaction};
 
 impl Transaction {
     /// `None` if the message is not screened.

@@ -11,18 +11,15 @@
 use super::incoming::{CurrentMessage, Incoming};
 use imap_wire::response::Code;
 use imap_wire::{Append, AppendMessage, Tag};
-use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
-use mailstore::front::{Appending, BodyWriter, Footprint, Freshness, MailboxView, NewMessage};
-use mailstore::query::Quota;
+use mail_model::MailboxName;
+use mailstore::front::Freshness;
 use mailstore::record::Amount;
-use mailstore::{Rejection, StoreError};
-use net::budget::{Client, Reached, Upload};
-use node_base::time_zone::ClusterZone;
-use tokio::time::Instant;
+use mailstore::Rejection;
+use net::budget::Client;
 
 use super::error::{End, Failure};
-use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
-use super::outcome::{CommandResult, Done, DoneCode};
+use super::limits::APPEND_WITHIN;
+use super::outcome::CommandResult;
 use super::session::{InProgress, Session};
 
 impl Session {

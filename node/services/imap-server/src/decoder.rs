@@ -34,7 +34,7 @@ struct Checkpoint {
 
 /// The checkpoints of one part, ascending. Boxed to keep other sessions small.
 #[derive(Default)]
-pub(in super::super) struct Checkpoints(Option<Box<(Part, Vec<Checkpoint>)>>);
+pub(super) struct Checkpoints(Option<Box<(Part, Vec<Checkpoint>)>>);
 
 impl Checkpoints {
     /// Returns the checkpoints of `part`, and discards those of any other part.

@@ -2,39 +2,29 @@
 //!
 //! Invariant: a command is answered before the next one is read, so pipelined commands take effect in order.
 
+use mail_model::NumberRanges;
 use std::future::pending;
-use std::sync::Arc;
 
 use bytes::BytesMut;
 use imap_wire::Command;
 use imap_wire::Event;
-use imap_wire::ImapServer;
 use imap_wire::Numbering;
 use imap_wire::Rejected;
-use imap_wire::SessionState;
 use imap_wire::Tag;
 use imap_wire::command::Tagged;
-use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
-use imap_wire::response::{self, Code, Status};
-use mail_session::channel::{Channel, ChannelEvent, ChannelLimits};
-use mail_session::sasl::Exchange;
-use mailstore::Account;
+use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN};
+use imap_wire::response::{self, Code};
+use mail_session::channel::ChannelEvent;
 use mailstore::front::Freshness;
 use net::budget::Reached;
-use net::connection::Connection;
 use tokio::time::{Instant, sleep_until};
 
-use super::decoder::Checkpoints;
 use super::error::{End, Failure};
-use super::incoming::Incoming;
-use super::limits::{
-    LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_IDLE, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
-};
+use super::limits::READ_BYTES_IDLE;
 use super::outcome::{CommandResult, Done};
 use super::selected::Tracking;
-use super::selected::{Selected, UpdateMode};
+use super::selected::UpdateMode;
 use super::subscription::Notifying;
-use crate::ImapContext;
 
 use super::session::{InProgress, Session};
 

@@ -1,18 +1,17 @@
 //! The messages of an APPEND while they stream into the mail store.
 
-use imap_wire::response::Code;
-use imap_wire::{Append, AppendMessage, Tag};
+use imap_wire::AppendMessage;
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
-use mailstore::front::{Appending, BodyWriter, Footprint, Freshness, MailboxView, NewMessage};
+use mailstore::front::{Appending, BodyWriter, Footprint, MailboxView, NewMessage};
 use mailstore::query::Quota;
 use mailstore::record::Amount;
-use mailstore::{Rejection, StoreError};
-use net::budget::{Client, Reached, Upload};
+use mailstore::StoreError;
+use net::budget::{Reached, Upload};
 use node_base::time_zone::ClusterZone;
 use tokio::time::Instant;
 
-use super::error::{End, Failure};
-use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
+use super::error::Failure;
+use super::limits::MULTIAPPEND_WITHIN;
 use super::outcome::{CommandResult, Done, DoneCode};
 
 /// Messages on their way into a mailbox.

@@ -4,37 +4,29 @@
 //! - [`Session::complete`] alone sends tagged replies.
 //! - The machine's state and `account` and `selected` agree: with an account it is authenticated, with a mailbox selected.
 
-use std::future::pending;
 use std::sync::Arc;
 
-use bytes::BytesMut;
-use imap_wire::Command;
-use imap_wire::Event;
 use imap_wire::ImapServer;
-use imap_wire::Numbering;
-use imap_wire::Rejected;
 use imap_wire::SessionState;
 use imap_wire::Tag;
-use imap_wire::command::Tagged;
-use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
+use imap_wire::limits::{AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
-use mail_session::channel::{Channel, ChannelEvent, ChannelLimits};
+use mail_session::channel::{Channel, ChannelLimits};
 use mail_session::sasl::Exchange;
 use mailstore::Account;
-use mailstore::front::Freshness;
 use net::budget::Reached;
 use net::connection::Connection;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::Instant;
 
 use super::decoder::Checkpoints;
 use super::error::{End, Failure};
 use super::incoming::Incoming;
 use super::limits::{
-    LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_IDLE, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
+    LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
 };
-use super::outcome::{CommandResult, Done};
+use super::outcome::CommandResult;
 use super::selected::Tracking;
-use super::selected::{Selected, UpdateMode};
+use super::selected::Selected;
 use super::subscription::Notifying;
 use crate::ImapContext;
 

@@ -1,5 +1,7 @@
 //! The events that a client has subscribed to with NOTIFY.
 
+use mail_model::{MailboxId, MailboxName, ModSeq};
+use mailstore::query::MailboxInfo;
 use imap_wire::command::Notify;
 use mailstore::front::AccountWatch;
 
@@ -41,3 +43,10 @@ pub(super) struct Watched {
     /// The selected mailbox before it changed. The client gets its STATUS when it leaves it, since it may have missed something.
     pub(super) passed_over: Option<(MailboxId, Option<MailboxInfo>)>,
 }
+/// A change that the client makes itself.
+pub(super) enum Own {
+    Names,
+    Subscription(MailboxName, bool),
+    Entries(Option<MailboxName>),
+}
+

@@ -1,7 +1,8 @@
 //! Copies and moves messages between the mailboxes of an account. A transfer into or out of Junk trains the spam filters.
 
 use mail_model::{MailboxId, Uid};
-use mailstore::{Account, Copied};
+use mailstore::command::Copied;
+use mailstore::Account;
 
 use crate::limits::LIGHT_MESSAGES_MAX;
 use crate::operation::Operation;

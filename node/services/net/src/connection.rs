@@ -11,7 +11,6 @@ pub mod limits;
 use crate::peer::Peer;
 use std::future::poll_fn;
 use std::io;
-use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
 

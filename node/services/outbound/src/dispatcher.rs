@@ -6,12 +6,10 @@ use super::context::OutboundContext;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use delivery::log::{AttemptResult, DeliveryLog};
+use delivery::log::AttemptResult;
 use delivery::{DeliveryContext, Notifier};
 use membership::context::NodeContext;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
-use node_base::settings::Settings;
-use node_base::time_zone::ClusterZone;
 use node_base::worker::Worker;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;

@@ -2,9 +2,9 @@
 
 use super::charge::{Charge, reply};
 use mail_session::channel::now;
-use net::budget::{Client, Reached, Upload};
+use net::budget::{Client, Reached};
 use smtp_wire::limits::MESSAGE_TIMEOUT;
-use smtp_wire::{Profile, Reply, replies};
+use smtp_wire::Profile;
 
 use super::session::Session;
 use super::words;

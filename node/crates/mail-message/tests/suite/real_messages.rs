@@ -1,10 +1,21 @@
-//! Parses messages from other software, if a corpus exists next to the workspace, and compares the part types with mail-parser.
+//! Compares the part types with mail-parser: for some typical messages, and for a corpus if one exists next to the workspace.
 
 use std::path::{Path, PathBuf};
 
 use crate::support::check;
 use mail_message::{PartKind, SearchScope, Structure, TextSearch};
 use mail_parser::{Message, MessageParser, MimeHeaders, PartType};
+
+/// The MIME shapes that mail clients usually write.
+const TYPICAL: [&str; 4] = [
+    "Subject: plain\r\n\r\ntext\r\n",
+    "Content-Type: multipart/alternative; boundary=a\r\n\r\n--a\r\nContent-Type: text/plain\r\n\r\ntext\r\n\
+     --a\r\nContent-Type: text/html\r\n\r\n<p>text</p>\r\n--a--\r\n",
+    "Content-Type: multipart/mixed; boundary=a\r\n\r\n--a\r\nContent-Type: text/plain\r\n\r\ntext\r\n\
+     --a\r\nContent-Type: application/pdf\r\nContent-Transfer-Encoding: base64\r\n\r\nJVBERg==\r\n--a--\r\n",
+    "Content-Type: multipart/mixed; boundary=a\r\n\r\n--a\r\nContent-Type: message/rfc822\r\n\r\n\
+     Content-Type: text/plain\r\n\r\nforwarded\r\n--a--\r\n",
+];
 
 fn messages(dir: &Path, found: &mut Vec<PathBuf>) {
     let Ok(entries) = std::fs::read_dir(dir) else { return };
@@ -66,6 +77,9 @@ fn agrees(bytes: &[u8], structure: &Structure) -> bool {
 
 #[test]
 fn real_messages_are_read_like_any_others() {
+    for message in TYPICAL {
+        assert!(agrees(message.as_bytes(), &check(message.as_bytes())), "{message}");
+    }
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
     let mut paths = Vec::new();
     messages(&root, &mut paths);

@@ -1,6 +1,7 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
 //! tombstones, kept bodies, deleted mail, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
 
+use crate::tables::AccountTable;
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{AccountId, Level, LogIndex, MailboxId, SystemFlags, Uid};
@@ -64,39 +65,9 @@ impl GroupQuery for CheckAccount {
             report: CheckReport::default(),
             references: BTreeMap::new(),
         };
-        check.names(&account, &all)?;
-        let (mut messages, mut bytes) = (0, 0);
-        for row in all.values() {
-            check.mailbox(&account, row)?;
-            messages += u64::from(row.messages);
-            bytes += row.bytes;
+        for table in AccountTable::ALL {
+            check.table(*table, &account, &all)?;
         }
-        let report = &mut check.report;
-        report.expect(account.messages == messages, || {
-            format!("account counts {} messages, its mailboxes {messages}", account.messages)
-        });
-        report.expect(account.used_bytes == bytes, || {
-            format!("account counts {} bytes, its mailboxes {bytes}", account.used_bytes)
-        });
-        let overdraft = account.overdraft.unwrap_or_default();
-        let overdraft = overdraft.plus(account.sent_over_quota.unwrap_or_default());
-        report.expect(overdraft.is_within(account.held()), || {
-            "the overdraft is more than the account holds".to_owned()
-        });
-        let (counted, restored) = (account.restores.unwrap_or_default().held, restored_sum(&all));
-        report.expect(counted == restored, || {
-            format!("account counts {counted:?} as restored, there are {restored:?}")
-        });
-        let mut chosen = BTreeSet::new();
-        for special in all.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
-            report.expect(chosen.insert(special), || {
-                format!("two mailboxes are chosen for {}", special.attribute())
-            });
-        }
-        check.metadata(&all)?;
-        check.kept(&account)?;
-        check.bare()?;
-        check.deleted(&all)?;
         check.bodies()?;
         check.report.references = check.references.iter().map(|(body, count)| (body.0, *count)).collect();
         Ok(check.report)
@@ -111,6 +82,51 @@ struct Check<'r, R> {
 }
 
 impl<R: Rows> Check<'_, R> {
+    fn table(&mut self, table: AccountTable, account: &AccountRow, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+        use AccountTable as T;
+        match table {
+            T::Account => self.totals(account, all),
+            T::Mailbox => all.values().try_for_each(|row| self.mailbox(account, row))?,
+            T::Name => self.names(account, all)?,
+            T::RetainedBody => self.kept(account)?,
+            T::BodylessTombstone => self.bare()?,
+            T::Entry => self.metadata(all)?,
+            T::Deletion => self.deleted(all)?,
+            // Checked together with one of the tables above.
+            T::Subscription | T::Hot | T::Cold | T::Change | T::Tombstone | T::Keywords | T::Uidl | T::TombstoneTotal | T::EntryValue | T::Metadata | T::DeletedMessage | T::DeletedTotal => {}
+            // No other row has to agree with these.
+            T::Thread | T::Reply | T::Maildrop | T::Delivery => {}
+        }
+        Ok(())
+    }
+
+    fn totals(&mut self, account: &AccountRow, all: &BTreeMap<MailboxId, MailboxRow>) {
+        let messages: u64 = all.values().map(|row| u64::from(row.messages)).sum();
+        let bytes: u64 = all.values().map(|row| row.bytes).sum();
+        let report = &mut self.report;
+        report.expect(account.messages == messages, || {
+            format!("account counts {} messages, its mailboxes {messages}", account.messages)
+        });
+        report.expect(account.used_bytes == bytes, || {
+            format!("account counts {} bytes, its mailboxes {bytes}", account.used_bytes)
+        });
+        let overdraft = account.overdraft.unwrap_or_default();
+        let overdraft = overdraft.plus(account.sent_over_quota.unwrap_or_default());
+        report.expect(overdraft.is_within(account.held()), || {
+            "the overdraft is more than the account holds".to_owned()
+        });
+        let (counted, restored) = (account.restores.unwrap_or_default().held, restored_sum(all));
+        report.expect(counted == restored, || {
+            format!("account counts {counted:?} as restored, there are {restored:?}")
+        });
+        let mut chosen = BTreeSet::new();
+        for special in all.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
+            report.expect(chosen.insert(special), || {
+                format!("two mailboxes are chosen for {}", special.attribute())
+            });
+        }
+    }
+
     fn names(&mut self, account: &AccountRow, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let report = &mut self.report;
         report.mailboxes = account.mailboxes;

@@ -1,5 +1,6 @@
 //! Restores from a past state (DESIGN D31): mail returns intact, into the right folder, and once. Restored folders expire.
 
+use crate::tables::AccountTable;
 use std::time::Duration;
 
 use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
@@ -426,4 +427,39 @@ async fn metadata_of_restored_folders_leaves_room_for_that_of_the_account() {
     let [announced, done, left_out] = scene.restore_entries(&of("Work"), &beside("R")).await;
     assert!(announced == count && done + left_out == count && done > count / 2 && left_out > count / 10);
     scene.set(None, "own", Some(&value)).await;
+}
+
+/// Whether a restore of one account brings the rows of this table back.
+fn is_restored(table: AccountTable) -> bool {
+    use AccountTable as T;
+    match table {
+        T::Account | T::Mailbox | T::Name | T::Subscription | T::Hot | T::Cold | T::Change | T::Keywords => true,
+        T::Entry | T::EntryValue | T::Metadata => true,
+        // A restored message is a new one for POP3 and for threading.
+        T::Uidl | T::Thread | T::Reply => false,
+        // The state of sessions and deliveries at that time.
+        T::Maildrop | T::Delivery => false,
+        // Mail that was already deleted at that time.
+        T::Tombstone | T::RetainedBody | T::TombstoneTotal | T::BodylessTombstone => false,
+        T::Deletion | T::DeletedMessage | T::DeletedTotal => false,
+    }
+}
+
+#[tokio::test]
+async fn a_restore_into_an_empty_account_fills_every_restored_table() {
+    let mut scene = Scene::new().await;
+    scene.set(Some("Work"), "comment", Some("text")).await;
+    let count_rows = |cluster: &Cluster, table: AccountTable| {
+        let rows = cluster.replica(ONE, |replica| replica.rows()).into_iter();
+        rows.filter(|(key, _)| key[0] == table.prefix()).count()
+    };
+    let old = scene.cluster;
+    scene.past = old.mailstore().account(ANN, ONE);
+    (scene.cluster, scene.ann) = Cluster::with_account(ANN).await;
+    scene.restore_entries(&RestoreFilter::default(), &IN_PLACE).await;
+    for table in AccountTable::ALL.iter().copied().filter(|table| is_restored(*table)) {
+        let expected = count_rows(&old, table);
+        assert!(expected > 0, "this test puts no row into {table:?}");
+        assert_eq!(count_rows(&scene.cluster, table), expected, "{table:?}");
+    }
 }

@@ -283,7 +283,7 @@ mod tests {
     use mailstore::front::Freshness;
 
     use super::*;
-    use crate::super::tests::harness::{account, node_and_client};
+    use crate::tests::harness::{account, node_and_client};
 
     #[tokio::test]
     async fn an_attachment_gets_the_encoding_that_an_older_reader_missed() {

@@ -24,6 +24,7 @@ mod preview;
 mod rev2;
 mod section;
 
+use crate::decoder::Checkpoints;
 use mailbox::limits::MESSAGES_PER_TURN;
 use std::collections::VecDeque;
 use std::slice;

@@ -13,7 +13,7 @@ use crate::subscription::{Notifying, Watched};
 use imap_wire::command::{FetchItem, Notify};
 use imap_wire::response::{Code, Status, write_untagged};
 use mail_model::Uid;
-use mailstore::front::{AccountWatch, Freshness};
+use mailstore::front::Freshness;
 
 use super::error::Failure;
 use super::limits::NOTIFIED_MESSAGES_MAX;

@@ -2,6 +2,7 @@
 //!
 //! A client's own changes to names, subscriptions and metadata are suppressed, unless their origin is uncertain.
 
+use crate::subscription::Own;
 use crate::subscription::Watched;
 use imap_wire::Command;
 use imap_wire::command::{Events, Notify, StatusItem};
@@ -15,12 +16,6 @@ use super::super::list::write_listing;
 use super::super::selected::Tracking;
 use super::super::session::Session;
 
-/// A change that the client makes itself.
-pub(in super::super) enum Own {
-    Names,
-    Subscription(MailboxName, bool),
-    Entries(Option<MailboxName>),
-}
 
 impl Own {
     fn of(command: &Command) -> Option<Self> {

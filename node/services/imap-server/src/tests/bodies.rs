@@ -101,14 +101,10 @@ async fn round_trip(client: &mut Client, messages: &[Vec<u8>]) {
 async fn odd_messages_come_back_byte_for_byte() {
     let (node, mut client) = node_and_client().await;
     round_trip(&mut client, &odd_messages()).await;
-    check(&node).await;
-}
-
-#[tokio::test]
-async fn messages_of_other_programs_come_back_byte_for_byte() {
-    let (node, mut client) = node_and_client().await;
+    let (other_node, mut client) = node_and_client().await;
     round_trip(&mut client, &corpus(200)).await;
     check(&node).await;
+    check(&other_node).await;
 }
 
 #[tokio::test]

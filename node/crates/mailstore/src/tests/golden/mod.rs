@@ -44,6 +44,7 @@ mod recorder;
 mod replay;
 mod replica;
 
+use crate::tables::{self, AccountTable};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write as _;
@@ -201,6 +202,29 @@ fn old_logs_are_applied_as_ever() {
         report.is_empty(),
         "replicas of this program and of the one that wrote these logs would differ:\n{report}"
     );
+}
+
+/// Catches a table that was declared for the group, although each of its keys names an account.
+#[test]
+fn no_table_of_an_account_is_missing_from_the_list() {
+    let mut keys = BTreeSet::new();
+    for (_, log) in logs().filter(|(_, log)| matches!(log.machine, Machine::Mail)) {
+        for step in log.steps {
+            if let log::Rows::Few(rows) = step.changes.rows {
+                keys.extend(rows.into_iter().map(|row| row.key));
+            }
+        }
+    }
+    let of_table = |prefix: u8| keys.iter().filter(move |key| key[0] == prefix);
+    let accounts: BTreeSet<_> = of_table(AccountTable::Account.prefix()).map(|key| &key[1..]).collect();
+    let names_accounts = |prefix: &u8| {
+        let ids: BTreeSet<_> = of_table(*prefix).map(|key| key.get(1..9).unwrap_or_default()).collect();
+        !ids.is_empty() && ids.is_subset(&accounts)
+    };
+    // The mark of an erased account outlives the account.
+    let found = (0..u8::MAX).filter(|prefix| *prefix != tables::ERASED).filter(names_accounts);
+    let listed = AccountTable::ALL.iter().map(|table| table.prefix());
+    assert_eq!(Vec::from_iter(found), Vec::from_iter(listed));
 }
 
 /// Other nodes may still run the program of that level, and must be able to decode what is proposed.
