@@ -44,7 +44,7 @@ pub(crate) struct Stock {
 }
 
 impl Stock {
-    /// Creates a stock of messages of `size` bytes.
+    /// Creates a generator for messages of `size` bytes.
     pub(crate) fn new(size: usize) -> Self {
         Self::of(Kind::Mail, size)
     }

@@ -49,8 +49,8 @@ impl Senders {
         Ok(())
     }
 
-    /// Has a few clients deliver small messages to the first two nodes for [`REBUILD_LOOK_EVERY`], or until they have sent
-    /// `messages_max`. Returns how long each message took, in seconds.
+    /// Delivers small messages from a few clients to the first two nodes for [`REBUILD_LOOK_EVERY`], or until `messages_max` are
+    /// sent. Returns the latency of each message in seconds.
     pub(crate) fn send(&mut self, server: &Server, messages_max: u64) -> anyhow::Result<Vec<f64>> {
         let work = Work {
             connections: REBUILD_CLIENTS,

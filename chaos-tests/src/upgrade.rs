@@ -1,7 +1,7 @@
 //! Tests a rolling upgrade under delivery load: from an older release to the one under test, back, and forward again. The cluster
 //! is then raised to the highest level, and the older release must refuse the data that it can no longer read.
 //!
-//! An older release is a directory with both of its programs. [`play_older`] simulates one with the programs under test. A
+//! An older release is a directory with both of its programs. [`simulate_older`] simulates one with the programs under test. A
 //! release that knows no levels cannot run beside a later one, so in that case all nodes stop and start together.
 //!
 //! Must not know: the internals of a node.

@@ -45,7 +45,7 @@ pub enum CallError {
         what: String,
     },
     /// The node did not reply, but may have received the call.
-    #[error("{}", silent(node, *is_change, detail))]
+    #[error("{}", no_answer_message(node, *is_change, detail))]
     NoAnswer {
         /// The node.
         node: String,
@@ -55,13 +55,13 @@ pub enum CallError {
         detail: String,
     },
     /// The node replied with an error.
-    #[error("{}", told(failure))]
+    #[error("{}", failure_message(failure))]
     Failed {
         /// The node's error.
         failure: Failure,
     },
     /// The call failed on every node.
-    #[error("no node can be asked:{}", .0.iter().map(|error| format!("\n  {error}")).collect::<String>())]
+    #[error("no node could handle the request:{}", .0.iter().map(|error| format!("\n  {error}")).collect::<String>())]
     Nobody(Vec<CallError>),
 }
 
@@ -78,7 +78,7 @@ fn silent(node: &str, is_change: bool, detail: &str) -> String {
 fn told(failure: &Failure) -> String {
     match failure.kind {
         FailureKind::Refused => failure.error.clone(),
-        FailureKind::Unavailable => format!("not now, and nothing changed: {}", failure.error),
+        FailureKind::Unavailable => format!("temporarily unavailable, nothing changed: {}", failure.error),
         FailureKind::Uncertain => format!(
             "it may have taken effect or not: {}; check before you retry",
             failure.error
@@ -201,7 +201,7 @@ impl AdminClient {
         self.in_turn(&self.config.nodes, call).await
     }
 
-    /// Like [`Self::anywhere`], but tries `nodes` in the given order.
+    /// Like [`Self::call_any`], but tries `nodes` in the given order.
     ///
     /// # Errors
     /// See [`CallError`].
@@ -221,7 +221,7 @@ impl AdminClient {
         Err(CallError::Nobody(errors))
     }
 
-    /// Calls all nodes concurrently, each with the timeout `within`. Returns the results in the order of the cluster file.
+    /// Calls all nodes concurrently, each with `call_timeout`. Returns the results in the order of the cluster file.
     pub async fn everywhere<C: Call>(
         &self,
         call: &C,
@@ -248,11 +248,11 @@ impl AdminClient {
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let id = tls::peer_node(chain)?;
         if self.inventory.as_ref().is_some_and(|known| known.has_removed(id)) {
-            anyhow::bail!("shows the certificate of a node that was removed, so no request was sent");
+            anyhow::bail!("presented the certificate of a removed node, so no request was sent");
         }
         anyhow::ensure!(
             self.keys.counts(chain),
-            "shows a key that no longer counts, so no request was sent. If it is the right machine, its log says what to do. If you \
+            "presented a key that is no longer valid, so no request was sent. If it is the right machine, its log says what to do. If you \
              have restored the whole cluster from a backup, delete {}",
             self.config.admin_dir.join(INVENTORY_FILE).display()
         );
@@ -265,7 +265,7 @@ impl AdminClient {
         let own = self.config.admin_certificate().chain;
         match (tls_error(error), io_kind(error)) {
             (Some(rustls::Error::InvalidCertificate(wrong)), _) => format!(
-                "shows a certificate that {} does not vouch for ({wrong}); do node and administrator belong to the same \
+                "presented a certificate that {} does not trust ({wrong}); do node and administrator belong to the same \
                  cluster, is the clock right, and does the certificate cover its host?",
                 authority.display()
             ),
@@ -275,7 +275,7 @@ impl AdminClient {
                 own.display()
             ),
             (_, Some(io::ErrorKind::ConnectionRefused)) => {
-                "does not run, or listens elsewhere: connection refused".to_owned()
+                "is not running, or listens elsewhere: connection refused".to_owned()
             }
             (_, Some(_)) => format!("cannot be reached: {error:#}"),
             _ => format!("{error:#}"),

@@ -13,7 +13,7 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Creates a hidden indicator. It never shows unless `is_wanted`.
+    /// Creates a hidden indicator. It never shows unless `is_enabled`.
     pub(crate) fn new(is_wanted: bool) -> Self {
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::hidden());
         bar.set_style(spinner());

@@ -155,12 +155,12 @@ pub enum FailureKind {
     Uncertain,
 }
 
-/// Some rows of a list, in ascending order.
+/// One page of a list, in ascending order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Page<T> {
     /// The rows.
     pub rows: Vec<T>,
-    /// Whether there are more, after the last one.
+    /// Whether more rows follow.
     pub more: bool,
 }
 
@@ -200,7 +200,7 @@ pub struct NodeReport {
     /// The problem with its key, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// Why it cannot save its inventory, or does not open a shelf that the cluster has for it.
+    /// Why the node cannot save its inventory, or does not open a shelf that the inventory assigns to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inventory: Option<String>,
     /// The highest level that its program supports; absent from a node that predates levels.
@@ -469,7 +469,7 @@ pub struct AddAccount {
 }
 call!(change AddAccount, "account/add", AccountMade);
 
-/// The reply to [`AddAccount`].
+/// The reply to [`AddAccount`] and [`RestoreAccount`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountMade {
     /// Its id.

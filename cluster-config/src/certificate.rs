@@ -28,8 +28,8 @@ pub enum CertificateError {
         /// The cause.
         detail: String,
     },
-    /// The key is that of another certificate.
-    #[error("the key in {key} is not that of the certificate in {chain}")]
+    /// The key does not match the certificate.
+    #[error("the key in {key} does not match the certificate in {chain}")]
     OtherKey {
         /// The key's file.
         key: String,
@@ -59,7 +59,7 @@ pub enum CertificateError {
 }
 
 impl CertificateError {
-    /// Whether the files allow no TLS at all. Otherwise clients only warn.
+    /// Whether the error makes TLS impossible. For other errors, clients only warn.
     #[must_use]
     pub fn is_fatal(&self) -> bool {
         matches!(self, Self::Read(_) | Self::Unusable { .. } | Self::OtherKey { .. })

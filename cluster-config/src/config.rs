@@ -34,7 +34,7 @@ pub const LOCK_FILE: &str = "lock";
 pub const PID_FILE: &str = "pid";
 /// A marker in a node's state directory: its shelves were created, so a missing shelf is never mistaken for a new one.
 pub const SHELVES_MADE_FILE: &str = "shelves-made";
-/// The content of [`SHELVES_MADE_FILE`].
+/// The content of [`SHELVES_CREATED_FILE`].
 pub const SHELVES_MADE_NOTE: &str = "The shelves of this node were made. One that is missing now is lost, not new.\n";
 /// The identity file in a shelf's directory. It contains the id of the shelf's node.
 pub const SHELF_IDENTITY_FILE: &str = "holdfast-shelf";
@@ -370,7 +370,7 @@ impl ClusterConfig {
             line: None,
             key: "acme: root".to_owned(),
             what: error.to_string(),
-            advice: "name a PEM file with the root certificate of the CA".to_owned(),
+            advice: "specify a PEM file with the root certificate of the CA".to_owned(),
         });
         let binding = acme.binding.as_ref().and_then(|binding| binding.key().err());
         let binding = binding.map(|error| Problem {
@@ -394,11 +394,11 @@ impl ClusterConfig {
 fn unreadable(error: &io::Error) -> String {
     let advice = match error.kind() {
         io::ErrorKind::NotFound => &format!(
-            "write one, as {} says, or name the one that is elsewhere",
+            "create one as described in {}, or specify the path of an existing one",
             crate::page("docs/admin/cluster-file.md")
         ),
-        io::ErrorKind::PermissionDenied => "become a user who may read it, or let this one read it",
-        io::ErrorKind::IsADirectory => "name the file itself",
+        io::ErrorKind::PermissionDenied => "run as a user who can read it, or grant this user read access",
+        io::ErrorKind::IsADirectory => "specify the file, not its directory",
         _ => return error.to_string(),
     };
     format!("{error}; {advice}")

@@ -45,13 +45,13 @@ pub struct DemoShape {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DemoError {
     /// Too many nodes, or none.
-    #[error("a demo has 1 to {DEMO_NODES_MAX} nodes")]
+    #[error("a demo must have 1 to {DEMO_NODES_MAX} nodes")]
     Nodes,
     /// Too many shelves, or none.
-    #[error("a node of a demo has 1 to {DEMO_SHELVES_MAX} shelves")]
+    #[error("a demo node must have 1 to {DEMO_SHELVES_MAX} shelves")]
     Shelves,
     /// Too many groups, or none.
-    #[error("a demo has 1 to {GROUPS_MAX} mail groups")]
+    #[error("a demo must have 1 to {GROUPS_MAX} mail groups")]
     Groups,
     /// The ports of the last node would not fit.
     #[error("with this base port the last node would need ports above 65535")]
@@ -117,7 +117,7 @@ impl FromStr for Relay {
         let address = text.parse::<SocketAddr>().ok();
         match address.map(|at| (at.ip().to_string(), at.port())).or_else(named) {
             Some((host, port @ 1..)) => Ok(Self { host, port }),
-            _ => Err("write a host and a port, such as localhost:2525, 192.0.2.7:25 or [::1]:2525"),
+            _ => Err("expected a host and a port, such as localhost:2525, 192.0.2.7:25 or [::1]:2525"),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The DNS records of a cluster (DESIGN D27). The nodes serve them, and the tool prints and checks them.
 //!
-//! Invariant: as long as some node offers a service, [`named`] names a node for it.
+//! Invariant: as long as some node offers a service, [`advertised_nodes`] returns a node for it.
 //!
 //! Must not know: the DNS wire format, how health is determined.
 
@@ -110,7 +110,7 @@ pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
 }
 
 impl ServiceConfig {
-    /// The listeners that a name stands for: those of its roles, or those of all roles.
+    /// The listeners that a name serves: those of its roles, or those of all roles if it has none.
     #[must_use]
     pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
         let has = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
@@ -119,8 +119,8 @@ impl ServiceConfig {
         Listener::ALL.into_iter().filter(is_meant).collect()
     }
 
-    /// The name in the SRV record of a listener. A name outside the zone is an alias, which RFC 2782 does not allow there, so
-    /// a name inside comes first.
+    /// The target in the SRV record of a listener. Names inside the zone are preferred, because a name outside is an alias, which
+    /// RFC 2782 forbids as a target.
     #[must_use]
     pub fn srv_target(&self, listener: Listener) -> &Domain {
         let own = MailRole::of(listener).and_then(|role| self.role_names.get(&role));

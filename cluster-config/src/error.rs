@@ -56,8 +56,8 @@ impl fmt::Display for Problem {
 impl Problem {
     pub(crate) fn of_certificate(error: &CertificateError) -> Self {
         let advice = match error {
-            CertificateError::Read(_) | CertificateError::Unusable { .. } => "name readable PEM files",
-            CertificateError::OtherKey { .. } => "name the key that the certificate was made for",
+            CertificateError::Read(_) | CertificateError::Unusable { .. } => "specify readable PEM files",
+            CertificateError::OtherKey { .. } => "specify the key that matches the certificate",
             CertificateError::Uncovered { .. } => {
                 "get a certificate for all names of [service] and [mta_sts], or remove the name there"
             }
@@ -81,6 +81,6 @@ fn listed(file: &std::path::Path, problems: &[Problem]) -> String {
     let lines = lines.collect::<Vec<_>>().join("\n");
     match problems.len() {
         0 | 1 => lines,
-        many => format!("{many} things are wrong in the cluster file:\n{lines}"),
+        many => format!("{many} problems in the cluster file:\n{lines}"),
     }
 }

@@ -1,5 +1,5 @@
-//! The founding plan: the bootstrap layout that `init` decides once for the whole cluster. Every node reads it at its first
-//! start.
+//! The bootstrap plan (`founding.toml`): the layout that `init` decides once for the whole cluster. Every node reads it at its
+//! first start.
 //!
 //! Invariants
 //! - Every plan is consistent: ids are unique, each replica is on a shelf of its node, no group has two replicas on one shelf,
@@ -283,12 +283,12 @@ impl FoundingPlan {
     pub fn differences(&self, config: &ClusterConfig) -> Vec<String> {
         let mut lines = Vec::new();
         if config.id.is_some_and(|id| id != self.cluster) {
-            lines.push(format!("the cluster was founded as {}", self.cluster));
+            lines.push(format!("the cluster was bootstrapped with id {}", self.cluster));
         }
         let groups = self.groups.iter().filter(|group| group.id != GroupId::SYSTEM).count();
         if groups != config.groups as usize {
             let noun = if groups == 1 { "group" } else { "groups" };
-            lines.push(format!("the cluster was founded with {groups} mail {noun}"));
+            lines.push(format!("the cluster was bootstrapped with {groups} mail {noun}"));
         }
         lines
     }
@@ -328,10 +328,10 @@ impl FoundingPlan {
             let mut shelves = BTreeSet::new();
             for replica in &group.replicas {
                 if !replicas.insert(replica.id) || replica.id >= self.next_replica {
-                    return inconsistent(format!("replica id {} is or will be given twice", replica.id));
+                    return inconsistent(format!("replica id {} is or will be allocated twice", replica.id));
                 }
                 if !places.contains(&(replica.node, replica.shelf)) {
-                    return inconsistent(format!("replica {} is on no shelf of its node", replica.id));
+                    return inconsistent(format!("replica {} is not on a shelf of its node", replica.id));
                 }
                 if !shelves.insert(replica.shelf) {
                     return inconsistent(format!(

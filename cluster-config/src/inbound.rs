@@ -54,7 +54,7 @@ pub struct Subscription {
     pub kind: ListKind,
     /// Where each node gets it.
     pub source: ListSource,
-    /// An older list is stale.
+    /// The age after which the list is stale.
     pub max_age: Duration,
 }
 
@@ -214,7 +214,7 @@ impl InboundConfig {
             };
             let error = crate::tls::roots(root.as_deref()?).err()?;
             let key = format!("inbound: subscription {}: root", list.name);
-            let advice = "name a PEM file with the certificate of its CA";
+            let advice = "specify a PEM file with the certificate of its CA";
             Some(problem(key, error.to_string(), advice))
         });
         passwords.chain(roots).collect()

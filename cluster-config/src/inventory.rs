@@ -29,7 +29,7 @@ pub struct Inventory {
     pub cluster: ClusterId,
     /// The time (ms) when the directory was last recovered from one replica, and its change count. A greater value is newer.
     pub revision: (u64, u64),
-    /// Nodes, shelves, labels and weights have always been those of the founding plan.
+    /// Whether nodes, shelves, labels and weights have never changed since bootstrap.
     pub is_as_founded: bool,
     /// The original nodes come first.
     pub nodes: Vec<NodeEntry>,
@@ -192,7 +192,7 @@ impl Inventory {
         newer
     }
 
-    /// Whether it contains more than the founding plan does.
+    /// Whether the inventory differs from the bootstrap plan, and so must be saved to a file.
     #[must_use]
     pub fn needs_file(&self) -> bool {
         !self.is_as_founded || !self.keys.is_empty()

@@ -1,7 +1,7 @@
 //! Decides which key of a node is valid. `docs/developer/keys.md` has the rationale.
 //!
-//! A node presents its [`Lineage`]: the certificate by which the CA admitted it, and one more for each renewal, signed by the
-//! previous key. The directory has one [`KeyEntry`] for each node.
+//! A node presents its [`Lineage`], the chain of its keys: the certificate by which the CA admitted it, and one more for each
+//! renewal, signed by the previous key. The directory has one [`KeyEntry`] for each node.
 //!
 //! Invariants
 //! - A lineage is accepted only if it contains the registered key, or begins with a later admission.
@@ -30,7 +30,7 @@ pub struct KeyEntry {
     pub node: NodeId,
     /// See [`Lineage::admission`].
     pub admission: u64,
-    /// How often the node has renewed its key since.
+    /// The number of key renewals since the admission.
     pub renewals: u32,
     /// SHA-256 of the public key.
     pub fingerprint: [u8; 32],
@@ -44,7 +44,7 @@ impl KeyEntry {
     }
 }
 
-/// The certificates of one node, from its present key back to its admission.
+/// The certificates of one node, from its current key back to its admission.
 pub struct Lineage<'a> {
     node: NodeId,
     /// Oldest first, at least one.
@@ -86,7 +86,7 @@ impl<'a> Lineage<'a> {
         u32::try_from(self.certificates.len() - 1).unwrap_or(u32::MAX)
     }
 
-    /// When the present key was made, in seconds since 1970.
+    /// When the current key was created, in seconds since 1970.
     #[must_use]
     pub fn made_s(&self) -> u64 {
         start_s(self.present())
@@ -113,7 +113,7 @@ impl<'a> Lineage<'a> {
         })
     }
 
-    /// Whether this lineage is accepted if `entered` is the node's registered key. TLS must verify it, too.
+    /// Whether this lineage is accepted, given the node's `registered` key. TLS must verify it, too.
     #[must_use]
     pub fn counts(&self, entered: &KeyEntry) -> bool {
         let then = self.certificates.get(entered.renewals as usize);

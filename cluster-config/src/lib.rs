@@ -1,4 +1,4 @@
-//! The configuration of a cluster: the cluster file with its limits and validation, the founding plan, the certificates that
+//! The configuration of a cluster: the cluster file with its limits and validation, the bootstrap plan, the certificates that
 //! identify nodes to each other, and the admin API between tools and nodes.
 //!
 //! Invariants

@@ -142,7 +142,7 @@ impl Networks {
     /// Builds the list. An empty list matches no address.
     ///
     /// # Errors
-    /// [`InvalidNetwork::Everyone`] when it covers all of IPv4 or all of IPv6.
+    /// [`InvalidNetwork::MatchesAll`] when it covers all of IPv4 or all of IPv6.
     pub fn new(list: Vec<Network>) -> Result<Self, InvalidNetwork> {
         if covers_all(&list, 32) || covers_all(&list, 128) {
             return Err(InvalidNetwork::Everyone);
@@ -176,7 +176,7 @@ fn covers_all(list: &[Network], bits: u8) -> bool {
     for network in outermost {
         let size = 1_u128.checked_shl(u32::from(bits - network.prefix)).unwrap_or(0);
         sum = sum.wrapping_add(size);
-        // 2^128 wraps to 0, which is what `all` is for IPv6; sizes are never 0 but for /0 itself.
+        // 2^128 wraps to 0, which is the value of `all` for IPv6. Only /0 has a size of 0.
         if sum == all {
             return true;
         }

@@ -72,7 +72,7 @@ impl OauthConfig {
             ));
         }
         if let Some(Err(error)) = self.root.as_deref().map(tls::roots) {
-            let advice = "name a PEM file with the certificate of the issuer's CA";
+            let advice = "specify a PEM file with the certificate of the issuer's CA";
             problems.push(problem("root", error.to_string(), advice));
         }
         problems

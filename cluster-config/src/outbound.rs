@@ -55,7 +55,7 @@ pub struct Smarthost {
     pub login: Option<SmarthostLogin>,
     /// The domains whose mail it takes. Empty if it takes all mail that no other smarthost names.
     pub domains: Vec<Domain>,
-    /// The signatures of mail that it gets.
+    /// The DKIM signatures of mail relayed through this smarthost.
     pub signatures: Signatures,
 }
 
@@ -116,7 +116,7 @@ pub struct SenderConfig {
 }
 
 impl OutboundConfig {
-    /// The smarthosts that take mail for `host`, in the order in which they are tried. None if that mail goes by MX.
+    /// The smarthosts that relay mail for `host`, in the order in which they are tried. Empty if that mail goes by MX.
     pub fn smarthosts_for<'a>(&'a self, host: &Host) -> impl Iterator<Item = &'a Smarthost> {
         let names = move |smarthost: &Smarthost| matches!(host, Host::Domain(name) if smarthost.domains.contains(name));
         let is_named = self.smarthosts.iter().any(names);
@@ -151,7 +151,7 @@ impl OutboundConfig {
                 ("oauth: root", of_oauth(|it| &it.root)),
             ] {
                 if let Some(Err(error)) = file.map(|file| crate::tls::roots(file)) {
-                    add(key, error.to_string(), "name a PEM file with the certificate of its CA");
+                    add(key, error.to_string(), "specify a PEM file with the certificate of its CA");
                 }
             }
             for (key, file, what) in [

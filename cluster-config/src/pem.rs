@@ -112,7 +112,7 @@ fn cause(text: &str, error: &Error) -> io::Error {
                 .lines()
                 .any(|line| line.find("-----BEGIN").is_some_and(|at| at > 0)) =>
         {
-            "something stands before -----BEGIN on its line; copy the file itself again"
+            "there is text before -----BEGIN on its line; copy the file itself again"
         }
         Error::NoItemsFound => other.map_or("there is none in it", |(_, what)| what),
         Error::MissingSectionEnd { .. } => {

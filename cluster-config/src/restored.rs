@@ -39,7 +39,7 @@ pub struct RestoredGroup {
     pub entry: [u64; 3],
     /// Log time after that entry, in milliseconds since 1970.
     pub time_ms: u64,
-    /// The most numbers of each kind that the former cluster can have allocated to an account since then.
+    /// An upper bound on how many numbers of each kind the former cluster can have allocated to an account since then.
     pub skipped: u32,
     /// Whether the backup lacks entries between that state and the moment that was asked for.
     pub is_in_gap: bool,
@@ -134,9 +134,9 @@ pub struct Loss {
 /// The JSON output of `holdfast-node --survey-backup`.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Survey {
-    /// For the plan.
+    /// The restore data for the bootstrap plan.
     pub restored: Restored,
-    /// For each group of the plan, in the same order.
+    /// The missing data of each group of the plan, in the same order.
     pub losses: Vec<Loss>,
     /// An id above those of all former replicas.
     #[serde(with = "number_text::replica")]

@@ -61,7 +61,7 @@ pub enum Signatures {
 }
 
 impl Signatures {
-    /// Whether one of them is by `algorithm`.
+    /// Whether the set includes a signature by `algorithm`.
     #[must_use]
     pub fn has(self, algorithm: Algorithm) -> bool {
         self == Self::Both || (self, algorithm) == (Self::Rsa, Algorithm::Rsa)
@@ -107,7 +107,7 @@ pub fn tag(record: &str, name: &str) -> Option<String> {
     Some(value.split_ascii_whitespace().collect())
 }
 
-/// Whether a TXT record is one of DMARC. Only the value of its first tag is case-sensitive (RFC 9989).
+/// Whether a TXT record is a DMARC record. Only the value of its first tag is case-sensitive (RFC 9989).
 #[must_use]
 pub fn is_dmarc(record: &str) -> bool {
     let first = record.split(';').next().and_then(|first| first.split_once('='));
@@ -143,7 +143,7 @@ pub struct Sender {
 }
 
 impl NodeConfig {
-    /// None if it does not send by MX.
+    /// The node's sending addresses; empty if it does not send by MX.
     #[must_use]
     pub fn senders(&self) -> Vec<Sender> {
         let public = |local: IpAddr| {
@@ -175,7 +175,7 @@ pub struct OutboundRoutes {
 }
 
 impl ClusterConfig {
-    /// `None` if no mail leaves.
+    /// The outbound routes; `None` if the cluster sends no mail.
     #[must_use]
     pub fn exits(&self) -> Option<OutboundRoutes> {
         Some(OutboundRoutes {
@@ -198,7 +198,7 @@ impl ClusterConfig {
 }
 
 impl OutboundRoutes {
-    /// The SPF record of a mail domain, as far as the senders are concerned. `None` without any.
+    /// The SPF record of a mail domain that covers the senders' addresses. `None` if there are no senders.
     #[must_use]
     pub fn spf(&self) -> Option<String> {
         let mut terms = Vec::new();
@@ -233,7 +233,7 @@ impl Sender {
     }
 }
 
-/// Whether the internet does not route it (RFC 1918, RFC 4193, RFC 6598).
+/// Whether the address is private, and not routed on the internet (RFC 1918, RFC 4193, RFC 6598).
 #[must_use]
 pub fn is_private(address: IpAddr) -> bool {
     match address {

@@ -23,9 +23,9 @@ use crate::oauth::KeySource;
 pub struct Setting {
     /// Its key, such as `node n1: shelf sun0: path`.
     pub key: String,
-    /// The value as text; lists are separated by commas, and what is off is empty.
+    /// The value as text. Lists are comma-separated, and a disabled setting is empty.
     pub value: String,
-    /// `line 12` of the cluster file, or `default`, with what that depends on.
+    /// The source of the value: `line 12` of the cluster file, or `default` with an explanation.
     pub from: String,
 }
 

@@ -47,7 +47,7 @@ fn read_first(source: impl BufRead, is_wanted: fn(&str) -> bool) -> io::Result<S
     let mut source = source.take(FILE_BYTES_MAX);
     let mut bytes = Vec::new();
     while source.read_until(b'\n', &mut bytes)? > 0 {
-        // In UTF-16 that byte is half of a character.
+        // In UTF-16, a line feed byte may be half of another character.
         if utf16_order(&bytes).is_some() {
             source.read_to_end(&mut bytes)?;
         }
@@ -86,7 +86,7 @@ pub(crate) fn decode(bytes: &[u8]) -> io::Result<String> {
     if text.starts_with("{\\rtf") {
         return Err(invalid("it is rich text (RTF); save it as plain text"));
     }
-    // `copy` of Windows ends a file with Ctrl-Z.
+    // The Windows `copy` command ends a file with Ctrl-Z.
     let text = text.trim_start_matches('\u{feff}').trim_end_matches('\u{1a}');
     Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
 }

@@ -188,7 +188,7 @@ impl Credentials {
     /// The node that these are credentials of.
     ///
     /// # Errors
-    /// [`TlsError::NotA`] when they are not a node's.
+    /// [`TlsError::WrongRole`] when they are not a node's.
     pub fn node(&self) -> Result<NodeId, TlsError> {
         peer_node(&self.chain)
     }
@@ -215,7 +215,7 @@ pub fn authority_key(file: &Path) -> Result<Vec<u8>, TlsError> {
     Ok(certificate.public_key().subject_public_key.data.to_vec())
 }
 
-/// The server configuration for connections from other nodes. Each peer must still pass [`KnownKeys::counts`].
+/// The server configuration for connections from other nodes. Each peer must still pass [`KnownKeys::accepts`].
 ///
 /// # Errors
 /// When the credentials are inconsistent.
@@ -225,7 +225,7 @@ pub fn node_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
     member_server(own, WHAT, NODE_PROTOCOL, Arc::new(Verifier { known, authority }))
 }
 
-/// The client configuration for connecting to other nodes by [`server_name`]. Each peer must still pass [`KnownKeys::counts`].
+/// The client configuration for connecting to other nodes by [`server_name`]. Each peer must still pass [`KnownKeys::accepts`].
 ///
 /// # Errors
 /// When the credentials are inconsistent.
@@ -234,7 +234,7 @@ pub fn node_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
 }
 
 /// The server configuration for administrators, and for nodes that request a report. Each peer must still pass [`peer_admin`] or
-/// [`KnownKeys::counts`].
+/// [`KnownKeys::accepts`].
 ///
 /// # Errors
 /// When the credentials are inconsistent.
@@ -245,7 +245,7 @@ pub fn admin_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> 
 }
 
 /// An administrator's client configuration for connecting to a node by [`server_name`]. The node must still pass
-/// [`KnownKeys::counts`].
+/// [`KnownKeys::accepts`].
 ///
 /// # Errors
 /// When the credentials are inconsistent.
@@ -364,7 +364,7 @@ pub fn server_name(node: NodeId) -> ServerName<'static> {
 /// The node that a verified certificate chain belongs to.
 ///
 /// # Errors
-/// [`TlsError::NotA`] when it belongs to anything else.
+/// [`TlsError::WrongRole`] when it belongs to anything else.
 pub fn peer_node(chain: &[CertificateDer<'_>]) -> Result<NodeId, TlsError> {
     let id = member(chain, NODE_SUFFIX).and_then(|id| id.parse().ok());
     id.ok_or(TlsError::NotA("a node"))
@@ -373,7 +373,7 @@ pub fn peer_node(chain: &[CertificateDer<'_>]) -> Result<NodeId, TlsError> {
 /// The administrator that a verified certificate chain belongs to.
 ///
 /// # Errors
-/// [`TlsError::NotA`] when it belongs to anything else.
+/// [`TlsError::WrongRole`] when it belongs to anything else.
 pub fn peer_admin(chain: &[CertificateDer<'_>]) -> Result<String, TlsError> {
     member(chain, ADMIN_SUFFIX).ok_or(TlsError::NotA("an administrator"))
 }

@@ -155,7 +155,7 @@ impl<'a> Report<'a> {
             .filter_map(|text| self.value(key, text, advice))
             .collect();
         Networks::new(parsed).unwrap_or_else(|error: InvalidNetwork| {
-            let advice = "name the networks that you mean";
+            let advice = "list only the networks that need access";
             self.add(Some(list.span()), key, error.to_string(), advice);
             Networks::default()
         })

@@ -18,7 +18,7 @@ use tracing_subscriber::EnvFilter;
 use tracing_subscriber::fmt::MakeWriter;
 use tracing_subscriber::fmt::writer::BoxMakeWriter;
 
-/// The highest level that this program knows.
+/// The highest level that this binary supports.
 const KNOWN: u32 = mail_model::Level::KNOWN.0;
 
 /// One node of a Holdfast mail cluster.
@@ -93,7 +93,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// For tools that have no node to ask.
+/// Returns all limits as JSON, for tools that have no node to query.
 fn limits() -> io::Result<Vec<u8>> {
     let rows: Vec<LimitRow> = every_limit().into_iter().map(LimitRow::from).collect();
     let mut text = serde_json::to_vec_pretty(&rows)?;

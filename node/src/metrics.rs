@@ -78,7 +78,7 @@ impl Metrics {
         );
         describe_counter!(
             "holdfast_dns_answers_total",
-            "queries of the DNS, by the code of their answer"
+            "DNS queries, by response code"
         );
         describe_counter!(
             "holdfast_dns_limited_total",
@@ -101,7 +101,7 @@ impl Metrics {
         describe_gauge!("holdfast_shelf_bytes", "bytes of the shelf's file system");
         describe_gauge!(
             "holdfast_shelf_write_buffer_bytes",
-            "memory that holds what is written to the shelf and not yet in a file of its own"
+            "memory used by the shelf's write buffers that are not yet flushed"
         );
         describe_gauge!(
             "holdfast_shelf_scrubbed_seconds",
@@ -109,7 +109,7 @@ impl Metrics {
         );
         describe_counter!(
             "holdfast_rebuilt_bytes_total",
-            "bytes of bodies that replicas here got with a snapshot, by where they came from"
+            "bytes of message bodies that local replicas received with a snapshot, by source"
         );
         describe_gauge!(
             "holdfast_block_cache_bytes",
@@ -185,7 +185,7 @@ impl Metrics {
         );
         describe_histogram!(
             "holdfast_node_silence_seconds",
-            "time between two answers of another node; a tenth of a second while all is well"
+            "time between two responses from another node; normally a tenth of a second"
         );
         describe_limits();
         describe_counter!(
@@ -231,7 +231,7 @@ fn describe_screening() {
     );
     describe_gauge!(
         "holdfast_block_list_failing",
-        "1 while the test entries of a DNS block list are wrong or out of reach, else 0"
+        "1 while the test entries of a DNS block list are wrong or unreachable, else 0"
     );
     describe_counter!(
         "holdfast_screened_total",
@@ -247,16 +247,16 @@ fn describe_screening() {
     );
     describe_counter!(
         "holdfast_lessons_total",
-        "what the filters learn from moves: spam, ham, failed or dropped"
+        "filter training from moves: spam, ham, failed or dropped"
     );
-    describe_counter!("holdfast_filtered_total", "messages for each filter, by what it said");
+    describe_counter!("holdfast_filtered_total", "messages for each filter, by verdict");
     describe_gauge!(
         "holdfast_filter_hosts_failing",
         "hosts of filters that give this node no verdicts"
     );
     describe_gauge!(
         "holdfast_filter_absent",
-        "1 while none of the hosts of some filter does, else 0"
+        "1 while no host of some filter gives this node verdicts, else 0"
     );
 }
 
@@ -285,7 +285,7 @@ fn describe_backup() {
     );
     describe_gauge!(
         "holdfast_backup_log_every_seconds",
-        "how long the schedule lets them wait; 0 without a backup"
+        "how long the schedule lets changes wait to be archived; 0 without a backup"
     );
     describe_gauge!(
         "holdfast_backup_groups_failing",
@@ -312,12 +312,12 @@ fn describe_limits() {
     );
     describe_counter!(
         "holdfast_connections_displaced_total",
-        "connections without a log-in that were closed to make room for newer ones"
+        "unauthenticated connections that were closed to admit newer ones"
     );
     counter!("holdfast_connections_displaced_total").increment(0);
     describe_counter!(
         "holdfast_limit_reached_total",
-        "times that a client was refused for now or slowed down, by limit"
+        "times that a client was temporarily refused or throttled, by limit"
     );
     for limit in Reached::ALL {
         counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(0);

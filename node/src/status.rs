@@ -23,7 +23,7 @@ pub(crate) struct NodeStatus {
     pub(crate) local: Arc<NodeContext>,
     /// The certificate that mail clients see.
     pub(crate) certificate: Arc<ServiceCertificate>,
-    /// When the certificate expires that other nodes and administrators see.
+    /// The expiry of the certificate that other nodes and administrators see.
     pub(crate) node_certificate_end: SystemTime,
     pub(crate) acme: Acme,
     pub(crate) dkim: Dkim,

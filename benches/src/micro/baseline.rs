@@ -56,7 +56,7 @@ impl Baseline {
     }
 
     /// # Errors
-    /// When a path of `now` takes more than [`DEARER_MAX`] times what it took.
+    /// When the count of a path in `now` exceeds [`DEARER_MAX`] times its baseline.
     pub(super) fn ensure_not_dearer(&self, now: &Self) -> anyhow::Result<()> {
         let dearer = now.iter().filter_map(|(name, count)| {
             let times = times(self.get(name)?, count)?;

@@ -80,7 +80,7 @@ trait Again: Send {
         bail!("it is no cluster")
     }
 
-    /// See [`Server::ask`].
+    /// See [`Server::run_tool`].
     fn ask(&self, _: &[&str]) -> anyhow::Result<Value> {
         bail!("it is no cluster")
     }

@@ -11,8 +11,8 @@
 //! - A flag has the value of the last acknowledged STORE.
 //!
 //! Invariants: an operation is recorded before it is sent, and the server's reply after it arrives. A client that changes
-//! existing messages holds the account's lock (its desk), so that no two clients work on one message. After an operation without
-//! a reply, the message is left alone, since the operation may take effect late.
+//! existing messages holds the account's lock, so that no two clients work on one message. After an operation without a reply,
+//! the message is left alone, since the operation may take effect late.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
@@ -170,8 +170,8 @@ impl Ledger {
         change(book.fates.get_mut(&number).expect("it was sent before"))
     }
 
-    /// Claims a message for an operation, excluding other clients from then on. Returns whether that succeeded. Requires the desk
-    /// lock.
+    /// Claims a message for an operation, excluding other clients from then on. Returns whether that succeeded. Requires the
+    /// account's lock.
     pub(super) fn claim(&self, account: u32, number: u32, act: Act) -> bool {
         self.change(account, number, |fate| {
             let is_free = fate.progress == Progress::Untouched;
@@ -191,8 +191,8 @@ impl Ledger {
         });
     }
 
-    /// Returns the new value for a message's flag, if it may be changed. The flag is unknown until [`Self::flagged`] is called.
-    /// Requires the desk lock.
+    /// Returns the new value for a message's flag, if it may be changed. The flag is unknown until [`Self::record_flag`] is
+    /// called. Requires the account's lock.
     pub(super) fn flags(&self, account: u32, number: u32) -> Option<bool> {
         self.change(account, number, |fate| match fate.progress {
             Progress::Untouched => fate.flagged.take().map(|is_set| !is_set),

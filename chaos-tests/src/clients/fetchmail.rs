@@ -101,7 +101,7 @@ impl Fetchmail {
         self.start(at).wait_with_output().expect("it is a child")
     }
 
-    /// Pauses fetchmail once it has fetched `count` messages in total, until [`Self::go_on`].
+    /// Pauses fetchmail once it has fetched `count` messages in total, until [`Self::resume`].
     ///
     /// # Panics
     /// When the directory is gone.

@@ -55,7 +55,7 @@ pub(super) struct Settings {
 }
 
 impl Disk {
-    /// Files are in `root`; `graves` is an empty directory beside it.
+    /// Files are in `root`. `graves` is an empty directory beside it, which holds unlinked files until their removal is durable.
     pub(super) fn new(root: PathBuf, graves: PathBuf) -> Self {
         Self {
             unsynced_names: UnsyncedNames::new(root.clone()),

@@ -1,4 +1,4 @@
-//! The active faults and their effect on a call. Takes values and an instant, and returns a ruling.
+//! The active faults and their effect on a call. Takes values and an instant, and returns a decision.
 //!
 //! Invariant: all randomness comes from the mount's seed.
 

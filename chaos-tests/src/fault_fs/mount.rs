@@ -27,10 +27,10 @@ use super::unsynced::{Loss, Lost};
 /// Set this environment variable on a machine without FUSE to skip the tests that need it.
 pub const EXCEPTION: &str = "HOLDFAST_WITHOUT_FUSE";
 
-/// Whether file systems can be mounted here. If not, and [`EXCEPTION`] is set, prints the reason.
+/// Whether file systems can be mounted here. If not, and [`SKIP_FUSE_ENV`] is set, prints the reason.
 ///
 /// # Panics
-/// When they cannot, and [`EXCEPTION`] is not set.
+/// When they cannot, and [`SKIP_FUSE_ENV`] is not set.
 #[must_use]
 pub fn may_mount() -> bool {
     let try_it = || {

@@ -48,7 +48,7 @@ pub(super) struct Trace {
 }
 
 impl Trace {
-    /// Records a call. Returns a ruling if the fault applies to it.
+    /// Records a call. Returns a decision if the fault applies to it.
     pub(super) fn judge(&mut self, subject: &Subject) -> Option<Decision> {
         if self.has_struck && matches!(self.fault, Some((_, Wrong::PowerCut))) {
             return Some(Decision::Fails(Errno::EIO));

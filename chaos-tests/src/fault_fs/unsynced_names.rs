@@ -13,7 +13,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::unsynced::Loss;
 
-/// A name change. Paths are relative to the mount point. Graves are files that were set aside.
+/// A name change. Paths are relative to the mount point. A `grave` is an unlinked file that was set aside.
 pub(super) enum Change {
     Created {
         path: PathBuf,

@@ -61,7 +61,7 @@ pub(super) struct Run<'a, S> {
 }
 
 impl<'a, S: Servers> Run<'a, S> {
-    /// `user` is a new account with the password `demo`. In a calm run, no faults are injected into the servers.
+    /// `user` is a new account with the password `demo`. If `is_calm`, no faults are injected into the servers.
     pub(super) fn new(servers: &'a S, seed: u64, user: String, is_calm: bool, lie: Option<Lie>) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
         Self {

@@ -46,7 +46,7 @@ pub enum Lie {
 }
 
 impl Lie {
-    /// Each lie, with the rule that the model must report for it.
+    /// Each injected bug, with the rule that the model must report for it.
     pub const ALL: &[(Self, Rule)] = &[
         (Self::StaleReads, Rule::Fresh),
         (Self::Twice, Rule::Change),
@@ -79,7 +79,7 @@ impl Lie {
                 return Vec::new();
             }
             Self::NoVanished if line.starts_with("* VANISHED (") => return Vec::new(),
-            // After CLOSE, no sequence number can expose the lie.
+            // After CLOSE, no sequence number can expose the bug.
             Self::WrongExpunge if is_ok && matches!(command, Some(Command::Close)) => {
                 return vec!["* 1 EXPUNGE".to_owned(), line];
             }

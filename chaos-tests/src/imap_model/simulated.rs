@@ -94,7 +94,7 @@ impl Default for Simulator {
 }
 
 impl Simulator {
-    /// Runs one seed. Lies of the groups need [`Groups::Lagging`].
+    /// Runs one seed. Bugs injected into the groups need [`Groups::Lagging`].
     ///
     /// # Errors
     /// The first rule that did not hold.

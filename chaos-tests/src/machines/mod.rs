@@ -137,7 +137,7 @@ impl World {
     /// Starts the machines. They see the two directories read-only as `/source` and `/built`.
     ///
     /// # Panics
-    /// When the setup is denied. Call [`may_have_machines`] first.
+    /// When the setup is denied. Call [`check_host_support`] first.
     #[must_use]
     pub fn start(shapes: &[Shape], source: &Path, built: &Path) -> Self {
         let dir = tempfile::Builder::new()

@@ -598,7 +598,7 @@ fn greets(port: u16) -> bool {
     greet().is_ok()
 }
 
-/// Polls until `look` returns a value.
+/// Polls until `poll` returns a value.
 ///
 /// # Panics
 /// On a timeout.

@@ -93,7 +93,7 @@ impl Levels {
         rows.cluster
     }
 
-    /// A forming group is discarded.
+    /// Forgets the level of a group that was discarded while it was forming.
     pub(super) fn forget(&self, group: GroupId) {
         self.rows().groups.remove(&group);
     }

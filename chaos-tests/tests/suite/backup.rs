@@ -19,7 +19,7 @@ fn deliver(cluster: &Cluster, subject: &str) {
     taken.expect("it is taken");
 }
 
-/// Waits until `backup status` exits with `code` and its groups satisfy `is_so`.
+/// Waits until `backup status` exits with `code` and its groups satisfy `condition`.
 fn wait_for(cluster: &Cluster, code: i32, is_so: impl Fn(&Value) -> bool) -> Value {
     let look = || {
         let output = cluster.tool(&["backup", "status", "--json"]);

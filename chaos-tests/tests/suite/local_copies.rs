@@ -125,7 +125,7 @@ impl Scene {
     }
 }
 
-/// Polls until `is_so` holds or the program exits.
+/// Polls until `condition` holds or the program exits.
 fn wait_while_running(what: &str, child: &mut Child, mut is_so: impl FnMut() -> bool) {
     let deadline = Instant::now() + PATIENCE;
     while !is_so() && child.try_wait().expect("it is a child").is_none() {

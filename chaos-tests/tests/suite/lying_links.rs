@@ -264,8 +264,8 @@ impl Rig {
         self.write_while(Loss::Some { seed }, |acknowledged| acknowledged < ACKNOWLEDGED)
     }
 
-    /// Writes entries while `goes_on` returns true for the number acknowledged so far, then cuts the power. Returns the number of
-    /// the last acknowledged entry.
+    /// Writes entries while `should_continue` returns true for the number acknowledged so far, then cuts the power. Returns the
+    /// number of the last acknowledged entry.
     fn write_while(&self, loss: Loss, mut goes_on: impl FnMut(u64) -> bool) -> u64 {
         let mut writer = self.start("write");
         let mut said = BufReader::new(writer.stdout.take().expect("a pipe")).lines();

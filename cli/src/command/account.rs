@@ -261,7 +261,7 @@ pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>>
     Ok(all)
 }
 
-/// Domain and local part of its first address.
+/// Returns the domain and local part of the account's first address.
 fn name_of(account: &AccountRow) -> Option<(&str, &str)> {
     let (local, domain) = account.addresses.first()?.rsplit_once('@')?;
     Some((domain, local))

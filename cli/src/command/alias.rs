@@ -49,7 +49,7 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
             let text = match global.block_on(targets_of(&client, alias))? {
                 Ok(Some(all)) => format!("{alias} stands for {}", all.join(" ")),
                 _ => format!(
-                    "{alias} has got {}; holdfast alias list shows all its targets",
+                    "{alias} now includes {}; holdfast alias list shows all its targets",
                     targets.join(" ")
                 ),
             };

@@ -89,7 +89,7 @@ pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
     let at = found::issue(&kept.authority()?, recipient, &issue.out, SystemTime::now())?;
     let (certificate, key) = (at.chain.display().to_string(), at.key.display().to_string());
     let next = next_step(&config, recipient);
-    let text = format!("{certificate} and {key} are made\n{next}");
+    let text = format!("{certificate} and {key} were created\n{next}");
     global.done(&text, &Made { certificate, key, next })
 }
 
@@ -177,7 +177,7 @@ fn read_key() -> anyhow::Result<RecoveryKey> {
         text::read_filled_line(stdin().lock()).context("read the recovery key")?
     };
     if line.trim().is_empty() {
-        bail!("no recovery key came on standard input: it is what holdfast init showed once");
+        bail!("no recovery key on standard input: holdfast init showed it once");
     }
     Ok(line.parse()?)
 }

@@ -194,7 +194,7 @@ pub(super) async fn mail_groups(client: &AdminClient) -> anyhow::Result<BTreeSet
         .map(|replica| replica.group)
         .filter(|group| *group != 0)
         .collect();
-    ensure!(!groups.is_empty(), "no node answers with the groups that it holds");
+    ensure!(!groups.is_empty(), "no node reported its groups");
     Ok(groups)
 }
 

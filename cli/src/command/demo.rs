@@ -105,7 +105,7 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(config.clone())?;
     let progress = global.progress();
     progress.reveal();
-    progress.say("making shelves");
+    progress.say("creating shelves");
     go_on(async {
         let mut stop = StopSignals::new()?;
         let mut nodes = Nodes::new(&config, programs);
@@ -141,7 +141,7 @@ async fn live(
     let status = ready::wait(nodes, client, &progress).await?;
     accounts::provide(client, accounts, &progress)
         .await
-        .context("make the accounts")?;
+        .context("create the accounts")?;
     let relay_lines = relay::wait(client, &progress).await?;
     drop(progress);
     let programs = nodes.programs();

@@ -57,9 +57,9 @@ pub(super) fn run(global: &Global, dkim: &Dkim) -> anyhow::Result<ExitCode> {
     };
     let has_former = report.keys.iter().any(|key| !key.is_newest);
     let done = match revoke {
-        true => "the keys are revoked, and the cluster makes new ones",
-        false if has_former && is_needed(true) => "the cluster makes new keys once the former ones have gone",
-        false => "the cluster makes new keys",
+        true => "the keys are revoked, and the cluster generates new ones",
+        false if has_former && is_needed(true) => "the cluster generates new keys once the former ones are removed",
+        false => "the cluster generates new keys",
     };
     let next = match client.config().service.zone {
         Some(_) => "holdfast dkim show says when they sign",
@@ -73,7 +73,7 @@ fn show(global: &Global, report: &DkimReport, signatures: Signatures) -> anyhow:
     if global.json {
         output::json(report)?;
     } else if signatures == Signatures::None {
-        note("no mail is signed: the cluster file says dkim = \"none\" for every way out");
+        note("no mail is signed: the cluster file says dkim = \"none\" for every outbound route");
     } else if report.keys.is_empty() {
         note(NO_KEYS);
     } else {

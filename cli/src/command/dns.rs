@@ -129,7 +129,7 @@ async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Opti
 fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow::Result<()> {
     for node in site.nodes.iter().filter(|node| node.addresses.is_empty()) {
         note(&format!(
-            "node {} has entered no address, and is left out: start it, or set its public_addresses",
+            "node {} has registered no address, and is left out: start it, or set its public_addresses",
             node.name
         ));
     }
@@ -196,7 +196,7 @@ fn report(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
         none: "there is nothing to check: the service has no name in the DNS, and the cluster has no domain",
     })?;
     if !is_well && !global.quiet {
-        note("holdfast dns show prints the records that belong there");
+        note("holdfast dns show prints the expected records");
     }
     Ok(status)
 }

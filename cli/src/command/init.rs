@@ -150,11 +150,11 @@ fn next_steps(config: &ClusterConfig, founded: &Founded) -> std::io::Result<()> 
     let file = config.file.display();
     for Carried { node, from, to } in &founded.carry {
         output::line(&format!(
-            "carry {from} to the machine of {node}, as {to}, and delete it here"
+            "copy {from} to the machine of {node}, as {to}, and delete it here"
         ))?;
     }
     if !founded.carry.is_empty() {
-        output::line(&format!("carry {file} to the same machines"))?;
+        output::line(&format!("copy {file} to the same machines"))?;
     }
     let (whom, name) = match config.nodes.as_slice() {
         [only] => ("", only.name.as_str()),

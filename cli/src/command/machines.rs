@@ -62,7 +62,7 @@ pub(super) fn losses(removal: &Removal) -> String {
         return String::new();
     }
     let groups = group_list(removal.weakened.iter().copied());
-    format!("\nits replicas of {groups} are given up; the cluster makes new ones where it can: watch holdfast status")
+    format!("\nits replicas of {groups} are abandoned; the cluster creates new ones where it can: watch holdfast status")
 }
 
 #[cfg(test)]

@@ -267,7 +267,7 @@ struct Runtime(Option<tokio::runtime::Runtime>);
 
 impl Runtime {
     fn block_on<F: Future>(&self, future: F) -> F::Output {
-        self.0.as_ref().expect("only drop takes it").block_on(future)
+        self.0.as_ref().expect("the runtime is only taken on drop").block_on(future)
     }
 }
 

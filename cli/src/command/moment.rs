@@ -14,7 +14,7 @@ pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
     ms.ok_or(ADVICE)
 }
 
-/// A text that [`parse`] reads as exactly this moment.
+/// Formats a time so that [`parse`] returns exactly the same value.
 pub(super) fn exactly(ms: u64) -> String {
     let moment = i64::try_from(ms)
         .ok()

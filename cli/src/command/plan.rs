@@ -191,7 +191,7 @@ fn summary(report: &PlanReport) -> Vec<String> {
     if report.state == RebalanceState::Paused {
         lines.push("Repairs and drains go on. To end the pause: holdfast plan resume".to_owned());
     } else if !is_ordered && report.moves.iter().any(|row| row.reason.as_deref() == Some("balance")) {
-        lines.push("By itself the cluster moves one replica at a time, when all has been well for a while.".to_owned());
+        lines.push("The cluster automatically moves one replica at a time, once it has been healthy for a while.".to_owned());
         lines.push("To balance now: holdfast rebalance. To hold it back: holdfast plan pause".to_owned());
     }
     lines

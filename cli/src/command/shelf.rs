@@ -191,7 +191,7 @@ pub(super) fn probations(cluster: &ClusterStatus) -> Vec<String> {
     lines
 }
 
-/// Sends a shelf command to the shelf's node, and prints `then`.
+/// Sends a shelf command to the shelf's node, and prints `detail`.
 fn order<C: Call<Reply = Done>>(
     global: &Global,
     client: &AdminClient,
@@ -224,7 +224,7 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
             "being drained",
             format!("its replicas of {copies} groups move to other shelves; holdfast events shows when it is empty"),
         ),
-        (false, _) => ("in use again", "it takes replicas again".to_owned()),
+        (false, _) => ("in use again", "it accepts replicas again".to_owned()),
     };
     global.done(&format!("{what}: {then}"), &Changed { what, done })
 }

@@ -20,7 +20,7 @@ pub(super) struct Size {
 }
 
 impl Size {
-    /// 0 for no limit.
+    /// Returns the size in bytes, or 0 for no limit.
     pub(super) fn bytes(self) -> u64 {
         self.bytes
     }

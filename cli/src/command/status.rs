@@ -276,7 +276,7 @@ fn node_row(node: &NodeStatus) -> Vec<Cell> {
     ]
 }
 
-/// Name, state, free, size, note.
+/// Returns the cells for name, state, free space, size and note.
 pub(crate) fn shelf_row(node: &str, shelf: &ShelfRow) -> [Cell; 5] {
     let tone = match shelf.state {
         ShelfState::Healthy => Tone::Good,

@@ -71,7 +71,7 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
     }
     if !in_part.is_empty() {
         note(&format!(
-            "the logs of {} could be read in part only",
+            "the logs of {} could only be read in part",
             in_part.join(", ")
         ));
     }

@@ -172,7 +172,7 @@ fn is_uncertain(error: &anyhow::Error) -> bool {
     error.downcast_ref::<CallError>().is_some_and(CallError::is_uncertain)
 }
 
-/// Raises the level step by step, each time after all groups have adopted the previous one. Sets `is_begun` if any level was
+/// Raises the level step by step, each time after all groups have adopted the previous one. Sets `has_started` if any level was
 /// allowed.
 async fn raise_all(client: &AdminClient, progress: &Progress, is_begun: &mut bool) -> anyhow::Result<LevelStatus> {
     loop {
@@ -240,7 +240,7 @@ async fn taken_up(client: &AdminClient, progress: &Progress) -> anyhow::Result<L
             Ok((cluster, levels)) => {
                 let all = cluster.groups.len();
                 let done = all.saturating_sub(levels.groups_behind.len());
-                progress.count(&format!("groups take up level {}", levels.level), done, all);
+                progress.count(&format!("groups are adopting level {}", levels.level), done, all);
             }
             Err(error) if is_late => return Err(error),
             // Calls can fail during a leader change; retry.

@@ -55,7 +55,7 @@ async fn provide_once(client: &AdminClient, count: u32, progress: &Progress) -> 
     while let Some(made) = making.next().await {
         made?;
         done += 1;
-        progress.count("making accounts", done, count as usize);
+        progress.count("creating accounts", done, count as usize);
     }
     Ok(())
 }

@@ -157,7 +157,7 @@ fn taken_port(config: &ClusterConfig) -> Option<String> {
         let (name, node) = (listener.name(), &node.name);
         bound
             .err()
-            .map(|error| format!("port {port}, for {name} of {node}, cannot be had: {error}"))
+            .map(|error| format!("port {port}, for {name} of {node}, cannot be bound: {error}"))
     })
 }
 

@@ -113,7 +113,7 @@ impl Nodes {
             command.arg("--init-shelves");
             let ended = tokio::process::Command::from(command).status().await?;
             if !ended.success() {
-                bail!("node {} could not make its shelves:\n{}", node.name, last_lines(node));
+                bail!("node {} failed to create its shelves:\n{}", node.name, last_lines(node));
             }
             Ok(())
         });

@@ -59,7 +59,7 @@ async fn silent_listener(config: &ClusterConfig) -> Option<String> {
             .filter(|(listener, _)| listener.uses(Transport::Tcp));
         over_tcp.map(move |(listener, at)| async move {
             let silent = !answers(*listener, at).await;
-            silent.then(|| format!("the {} listener of {} is silent", listener.name(), node.name))
+            silent.then(|| format!("the {} listener of {} does not respond", listener.name(), node.name))
         })
     });
     join_all(all).await.into_iter().flatten().next()

@@ -12,7 +12,7 @@ use crate::admin_client::AdminClient;
 use crate::limits::{DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
 use crate::progress::Progress;
 
-/// The lines to show.
+/// Returns the lines to show, after waiting for a DKIM key if one is needed.
 pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::Result<Vec<String>> {
     let config = client.config();
     let Some(outbound) = &config.outbound else {
@@ -22,7 +22,7 @@ pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::R
     };
     if client.anywhere(&GetUpgrade {}).await?.allowed.level < Level::MAIL_OUT.0 {
         return Ok(vec![
-            "no mail leaves for other sites before holdfast upgrade finish: an older release has made this demo"
+            "no mail leaves for other sites before holdfast upgrade finish: an older release created this demo"
                 .to_owned(),
         ]);
     }
@@ -34,7 +34,7 @@ pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::R
     if !serves_keys || config.signatures() == Signatures::None {
         return Ok(vec![leaves]);
     }
-    progress.say("making DKIM keys");
+    progress.say("generating DKIM keys");
     let deadline = Instant::now() + DEMO_READY_WITHIN;
     loop {
         let report = client.anywhere(&GetDkim {}).await.ok();

@@ -19,7 +19,7 @@ use mail_model::Domain;
 
 /// Explains why a cluster that is configured to send mail has no DKIM keys.
 pub(crate) const NO_KEYS: &str =
-    "the cluster has no DKIM keys yet: it makes them from level 7 on, once its nodes run with [outbound]";
+    "the cluster has no DKIM keys yet: it generates them from level 7 on, once its nodes run with [outbound]";
 
 /// The DNS-related facts about a cluster.
 pub(crate) struct Site {

@@ -49,17 +49,17 @@ pub enum FoundError {
     #[error(
         "these exist already and are not overwritten: {}; the cluster may exist already: holdfast status shows that, and \
          another one needs directories of its own in its cluster file",
-        shown(.0)
+        format_paths(.0)
     )]
     Exists(Vec<PathBuf>),
     /// Files already exist where a node is being restored.
-    #[error("these exist already and are not overwritten: {}; a shelf named by --new-shelf must be empty", shown(.0))]
+    #[error("these exist already and are not overwritten: {}; a shelf named by --new-shelf must be empty", format_paths(.0))]
     InTheWay(Vec<PathBuf>),
     /// A directory for keys can be read by others.
     #[error("{} is in use and open to other users: make it mode 700, or choose a directory of its own", .0.display())]
     Open(PathBuf),
     /// A certificate could not be created.
-    #[error("make {what}: {detail}")]
+    #[error("create {what}: {detail}")]
     Pki {
         /// Which certificate.
         what: &'static str,
@@ -67,7 +67,7 @@ pub enum FoundError {
         detail: String,
     },
     /// The key does not match the certificate.
-    #[error("the certificate of the CA at hand is not that of this cluster's CA: is it from another cluster?")]
+    #[error("the given CA certificate is not that of this cluster's CA: is it from another cluster?")]
     OtherAuthority,
     /// The CA's key could not be sealed.
     #[error(transparent)]
@@ -197,7 +197,7 @@ impl<'a> Draft<'a> {
     /// Plans the cluster with the groups of a backup. Each node gets `source`, from which it fills its shelves.
     ///
     /// # Errors
-    /// As [`Draft::empty`].
+    /// As [`ClusterDraft::plan_empty`].
     pub fn restored(&self, survey: Survey, source: &BackupSource) -> Result<Founding, FoundError> {
         let groups = Vec::from_iter(survey.restored.groups.iter().map(|group| group.id));
         let mut plan = self.plan(&groups, survey.first_replica)?;
@@ -299,7 +299,7 @@ impl Founding {
         &self.plan
     }
 
-    /// The key to show, once, before [`Founding::write`].
+    /// The key to show, once, before [`PlannedCluster::write`].
     #[must_use]
     pub fn recovery_key(&self) -> &RecoveryKey {
         &self.recovery_key

@@ -107,7 +107,7 @@ impl Authority {
         self.issuer.key().public_key_raw()
     }
 
-    /// Issues a certificate for a node, which also covers the node's host. It supersedes the registered key `entered`.
+    /// Issues a certificate for a node, which also covers the node's host. It supersedes `registered_key`.
     ///
     /// # Errors
     /// When it cannot be signed.

@@ -34,7 +34,7 @@ pub(super) fn nodes(config: &ClusterConfig) -> Result<Vec<NodePlan>, FoundError>
     config.nodes.iter().map(node).collect()
 }
 
-/// `ids` are those of the groups, the system group first.
+/// Builds the plan and places the replicas. `ids` are the group ids, the system group first.
 pub(super) fn assemble(
     config: &ClusterConfig,
     (cluster, sealed_authority_key): (ClusterId, String),

@@ -44,7 +44,7 @@ pub enum InvalidRecoveryKey {
     )]
     Length(usize),
     /// An invalid character.
-    #[error("no recovery key has the character {0:?}")]
+    #[error("invalid character {0:?} in the recovery key")]
     Character(char),
     /// The checksum does not match.
     #[error("the recovery key does not match its last {CHECK_CHARS} characters: one of them was misread")]

@@ -22,7 +22,7 @@ fn assert_json_is_documented(site: &Site, line: &str, row: &str) {
     assert_documented(row, &serde_json::from_str::<Value>(&shown).expect(&said));
 }
 
-/// The first node replies by path, and answers "not now" if it has no reply. The second node is down.
+/// The first node replies by path, and fails as unavailable if it has no reply. The second node is down.
 pub(super) fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
     let mut site = Site::new();
     site.play(0, move |path| match reply(path) {

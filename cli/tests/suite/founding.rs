@@ -75,7 +75,7 @@ impl Site {
         Command::new(holdfast).args(["--dir", dir]).args(args).output().unwrap()
     }
 
-    /// Runs the tool with `told` on standard input.
+    /// Runs the tool with `input` on standard input.
     fn holdfast_told(&self, told: &str, args: &[&str]) -> Output {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_holdfast"))
             .env("TZ", "Asia/Tokyo")

@@ -18,7 +18,7 @@ pub struct BackupReport {
     pub schedule: BackupScheduleRow,
     /// The latest run.
     pub run_ms: Option<u64>,
-    /// When the next one is due.
+    /// When the next run is due.
     pub next_run_ms: Option<u64>,
     /// All groups; empty without a destination.
     pub groups: Vec<BackupGroupRow>,
@@ -46,7 +46,7 @@ pub struct BackupGroupRow {
     pub group: u32,
     /// The index of the entry at which the archived log continues.
     pub archived_index: Option<u64>,
-    /// Its time.
+    /// The time of that entry.
     pub archived_ms: Option<u64>,
     /// How long later entries have waited to be archived, in seconds. A node without a replica reports 0.
     pub behind_s: u64,
@@ -81,9 +81,9 @@ pub struct BackupBaseRow {
 /// A period for which the archive has no log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupGapRow {
-    /// The last state before it.
+    /// The time of the last archived state before the gap.
     pub after_ms: u64,
-    /// The base that ends it; absent until there is one.
+    /// The time of the base that ends the gap; absent until there is one.
     pub until_ms: Option<u64>,
 }
 
@@ -123,7 +123,7 @@ pub struct ReachArchive {
 }
 call!(ReachArchive, "backup/reach", Option<ArchiveRow>);
 
-/// The reply to [`ReachArchive`].
+/// The reply to [`ProbeArchive`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ArchiveRow {
     /// Whether it belongs to this cluster.

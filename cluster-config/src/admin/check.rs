@@ -94,7 +94,7 @@ pub struct RecoverGroup {
 }
 call!(change RecoverGroup, "group/recover", GroupLeft);
 
-/// The reply to [`RecoverGroup`]: what remains of the group.
+/// The reply to [`RecoverGroup`]: the surviving state of the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupLeft {
     /// The group.

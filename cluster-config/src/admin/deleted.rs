@@ -77,7 +77,7 @@ pub struct DeletedFolderRow {
     pub bytes: u64,
     /// The first deletion, in milliseconds since 1970.
     pub first_ms: u64,
-    /// The last one.
+    /// The last deletion, in milliseconds since 1970.
     pub last_ms: u64,
 }
 
@@ -107,7 +107,7 @@ pub struct LeftOut {
     pub still_there: Vec<StillThereRow>,
 }
 
-/// See [`LeftOut::still_there`].
+/// A folder that still has copies of deleted messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StillThereRow {
     /// Its name.

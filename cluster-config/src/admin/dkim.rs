@@ -47,7 +47,7 @@ pub struct DkimDomainRow {
     pub domain: String,
     /// The keys that sign.
     pub selectors: Vec<String>,
-    /// Why a key of the newest pair does not sign, if one does not.
+    /// Why a key of the newest pair is not used for this domain, if any is unused.
     pub lack: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! The call behind `holdfast dns`, and the one that nodes with floating addresses make among themselves.
+//! The calls for `holdfast dns` and for coordinating floating addresses between nodes.
 
 use std::net::SocketAddr;
 
@@ -12,7 +12,7 @@ use crate::dns::PublicNode;
 pub struct GetPublic {}
 call!(GetPublic, "dns/public", PublicReport);
 
-/// The reply to [`GetPublic`].
+/// The reply to [`GetPublicAddresses`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicReport {
     /// All nodes, by name.

@@ -10,11 +10,11 @@ use super::Call;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Effect {
-    /// It does not count as spam.
+    /// The message is not treated as spam.
     Allow,
-    /// It goes to Junk.
+    /// The message is delivered to Junk.
     Junk,
-    /// It is refused.
+    /// The message is rejected.
     Deny,
 }
 
@@ -58,11 +58,11 @@ call!(change RemoveRule, "list/remove", String);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ListRules {
-    /// Those of the site.
+    /// The site's rules.
     OfSite,
-    /// Those of the account with this address.
+    /// The rules of the account with this address.
     OfAccount(String),
-    /// Those of the site, and then those of all accounts that are not removed.
+    /// The site's rules, followed by those of all accounts that are not removed.
     All,
 }
 call!(ListRules, "list/rules", Vec<RuleRow>);
@@ -86,7 +86,7 @@ pub struct RuleRow {
     pub expires_ms: Option<u64>,
     /// Whether it has expired.
     pub is_expired: bool,
-    /// Messages that it has decided, summed over all nodes.
+    /// Messages whose verdict this rule decided, summed over all nodes.
     pub hits: u64,
     /// When a node last reported a hit, in milliseconds since 1970.
     pub last_hit_ms: Option<u64>,
@@ -110,7 +110,7 @@ pub struct SubscriptionRow {
     pub entries: u64,
     /// Seconds since its publisher changed it; `None` if the node has never read it.
     pub age_s: Option<u64>,
-    /// Messages that it has decided since the node started.
+    /// Messages whose verdict this list decided since the node started.
     pub hits: u64,
     /// How many lines were skipped, and the error in the first of them.
     pub skipped: Option<String>,

@@ -61,7 +61,7 @@ pub struct AddShelf {
     pub node: String,
     /// The name of the shelf.
     pub shelf: String,
-    /// Even if no disk seems to be mounted there.
+    /// Adds the shelf even if no disk seems to be mounted at its path.
     pub accept_risk: bool,
 }
 call!(change AddShelf, "shelf/add", Inventory);

@@ -40,7 +40,7 @@ pub struct Allowance {
 pub struct ListOutward {}
 call!(ListOutward, "account/outward", Vec<OutwardRow>);
 
-/// One row of [`ListOutward`].
+/// One row of [`ListOutboundSettings`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OutwardRow {
     /// Its first address.

@@ -28,7 +28,7 @@ pub struct AppPasswordRow {
 pub struct RevokeAppPasswords {
     /// An address of the account.
     pub address: String,
-    /// The name of one; absent for all.
+    /// The name of the app password to revoke; absent to revoke all.
     pub name: Option<String>,
 }
 call!(change RevokeAppPasswords, "app-password/revoke", Done);
@@ -36,7 +36,7 @@ call!(change RevokeAppPasswords, "app-password/revoke", Done);
 /// Scans one page of accounts for passwords without SCRAM keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListWithoutScram {
-    /// [`WithoutScram::next`] of the previous page.
+    /// [`WithoutScramPage::next`] of the previous page.
     pub after: Option<u64>,
 }
 call!(ListWithoutScram, "account/without-scram", WithoutScram);

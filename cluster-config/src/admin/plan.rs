@@ -71,7 +71,7 @@ pub struct MoveRow {
 /// A replica that has to move and cannot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StuckRow {
-    /// The group.
+    /// The replica's group.
     pub group: u32,
     /// Its shelf.
     pub shelf: String,
@@ -88,6 +88,6 @@ pub struct ShareRow {
     pub replicas: usize,
     /// Its replicas after all moves.
     pub planned: usize,
-    /// Why it takes no replicas.
+    /// Why the shelf accepts no new replicas.
     pub closed: Option<String>,
 }

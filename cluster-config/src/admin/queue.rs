@@ -147,7 +147,7 @@ impl FromStr for QueueReason {
         let names = Self::ALL.map(|reason| reason.to_string());
         let at = names.iter().position(|name| name.eq_ignore_ascii_case(text));
         at.map(|at| Self::ALL[at])
-            .ok_or_else(|| format!("the reasons are {}", names.join(", ")))
+            .ok_or_else(|| format!("unknown reason, expected one of: {}", names.join(", ")))
     }
 }
 

@@ -44,7 +44,7 @@ call!(change StartRestore, "backup/restore", u64);
 /// Selects the mail to restore, and its destination.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoreOrder {
-    /// Addresses of accounts; `None` for all that there were.
+    /// Account addresses; `None` for all accounts in the archived state.
     pub accounts: Option<Vec<String>>,
     /// These folders and their subfolders; empty for all.
     pub folders: Vec<String>,
@@ -89,9 +89,9 @@ pub struct RestoreReport {
     pub doing: String,
     /// The next accounts that it has finished.
     pub accounts: Vec<RestoredAccount>,
-    /// It has ended, and the caller now has all its accounts.
+    /// Whether the job has ended and the caller has received all its accounts.
     pub is_over: bool,
-    /// Why it has ended early.
+    /// Why the job ended early.
     pub trouble: Option<String>,
 }
 
@@ -110,7 +110,7 @@ pub struct RestoredAccount {
     pub still_there: Vec<StillThereRow>,
     /// How many messages were skipped because the backup lacks their bodies.
     pub lacking: u64,
-    /// The first of those.
+    /// The first few of the skipped messages.
     pub lacking_first: Vec<LackingRow>,
     /// Bytes that the restore needs on each shelf of the account's group, at most.
     #[serde(default)]

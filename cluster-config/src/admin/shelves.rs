@@ -88,7 +88,7 @@ call!(change DrainShelf, "shelf/drain", Drained);
 /// The reply to [`DrainShelf`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drained {
-    /// Replicas of groups that are on it now.
+    /// The number of replicas currently on the shelf.
     pub copies: usize,
 }
 

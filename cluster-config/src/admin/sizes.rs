@@ -47,7 +47,7 @@ pub struct ListMailboxes {
 }
 call!(ListMailboxes, "mailbox/list", Vec<MailboxRow>);
 
-/// Chooses the mailbox of a special use (RFC 6154).
+/// Assigns a special use (RFC 6154) to a mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChooseUse {
     /// An address of the account.

@@ -22,7 +22,7 @@ pub struct TryMessage {
 }
 call!(TryMessage, "filter/test", Trial);
 
-/// The reply to [`TryMessage`].
+/// The reply to [`TestScreening`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
     /// The reverse path that was assumed, empty for `<>`.

@@ -16,7 +16,7 @@ call!(GetUpgrade, "upgrade", UpgradeReport);
 pub struct UpgradeReport {
     /// The level that groups may adopt. Only [`RaiseLevel`] raises it, and nothing lowers it.
     pub allowed: LevelRow,
-    /// Every node, as it announced itself when it last started.
+    /// Every node, with the version and level that it reported at its last start.
     pub nodes: Vec<AnnouncedRow>,
     /// Every group, the system group first.
     pub groups: Vec<GroupLevelRow>,
@@ -44,12 +44,12 @@ impl From<LevelMark> for LevelRow {
     }
 }
 
-/// What a node announced.
+/// The version and level that a node reported.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnnouncedRow {
     /// Name of the node.
     pub node: String,
-    /// The highest level that it supports; absent for a node that has not announced any.
+    /// The highest level that the node supports; absent if it has not reported one.
     #[serde(default)]
     pub knows: Option<u32>,
     /// Version of its program; absent like `knows`.

@@ -1,4 +1,4 @@
-//! Wording that nodes and the tool share.
+//! Message formatting shared by the nodes and the tool.
 
 /// Names groups in a sentence: "group 3", "groups 3, 7".
 pub fn group_list(groups: impl IntoIterator<Item = u32>) -> String {

@@ -19,7 +19,7 @@ pub struct WorkerRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum WorkerState {
-    /// It works, or waits for work.
+    /// The worker is working or idle.
     Running,
     /// It has panicked in the last few minutes.
     Failing,

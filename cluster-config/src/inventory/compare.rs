@@ -74,7 +74,7 @@ impl NodeEntry {
             };
             let mut written = ShelfEntry::of(shelf.id, dir);
             if self.reach.is_none() {
-                // A founding plan has no weights. The node registers them together with its address.
+                // A bootstrap plan has no weights. The node registers them together with its address.
                 written.weight = shelf.weight;
             }
             if written != *shelf {

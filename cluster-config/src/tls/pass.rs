@@ -1,10 +1,10 @@
-//! A pass: a signed, time-limited token that lets an administrator's browser view the state of the cluster.
+//! A sign-in token: a signed, time-limited token that lets an administrator's browser view the state of the cluster.
 //!
-//! The tool signs the expiry time with the administrator's key. Any node can verify it against the CA without storing anything,
-//! so a pass works on a node that has just started, and without a quorum. It is the base64 of: the expiry (seconds since 1970, 8
-//! bytes), the length of the signature (1 byte), the signature, and the certificate.
+//! The tool signs the expiry time with the administrator's key. Any node can verify the token against the CA without storing
+//! anything, so it works on a node that has just started, and without a quorum. It is the base64 of: the expiry (seconds since
+//! 1970, 8 bytes), the length of the signature (1 byte), the signature, and the certificate.
 //!
-//! Invariant: a pass opens only read-only pages. It cannot change anything, and does not reveal the key.
+//! Invariant: a token opens only read-only pages. It cannot change anything, and does not reveal the key.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +28,7 @@ fn signed_part(end_s: u64) -> Vec<u8> {
 }
 
 impl Credentials {
-    /// Creates a pass that expires at `end_s`, in seconds since 1970. It needs no escaping in links and cookies.
+    /// Creates a sign-in token that expires at `end_s`, in seconds since 1970. It needs no escaping in links and cookies.
     ///
     /// # Errors
     /// When the key is not a P-256 key.
@@ -44,7 +44,7 @@ impl Credentials {
     }
 }
 
-/// A verified pass.
+/// A verified sign-in token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pass {
     /// The name in the certificate.
@@ -53,11 +53,11 @@ pub struct Pass {
     pub left_s: u64,
 }
 
-/// Checks passes against the cluster's CA.
+/// Verifies sign-in tokens against the cluster's CA.
 pub struct PassChecker(Arc<dyn ClientCertVerifier>);
 
 impl PassChecker {
-    /// For the CA that these credentials trust.
+    /// Creates a verifier for the CA that these credentials trust.
     ///
     /// # Errors
     /// When they trust none.
@@ -65,7 +65,7 @@ impl PassChecker {
         client_verifier(own, WHAT).map(Self)
     }
 
-    /// Verifies a pass. Returns `None` unless an administrator has signed `text` and it is valid at `now_s`, in seconds since
+    /// Verifies a token. Returns `None` unless an administrator has signed `text` and it is valid at `now_s`, in seconds since
     /// 1970.
     #[must_use]
     pub fn check(&self, text: &str, now_s: u64) -> Option<Pass> {

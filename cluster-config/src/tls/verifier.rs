@@ -3,7 +3,7 @@
 //! Invariant: validity dates are checked only for an admission that the cluster has not seen. Neither long downtime nor a wrong
 //! clock can therefore partition nodes that know each other.
 //!
-//! A superseded key passes here, so that the node can report to its holder why it is rejected. [`KnownKeys::counts`] is called
+//! A superseded key passes here, so that the node can report to its holder why it is rejected. [`KnownKeys::accepts`] is called
 //! after each handshake.
 
 use std::slice::from_ref;

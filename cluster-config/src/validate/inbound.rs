@@ -59,7 +59,7 @@ fn domains(report: &mut Report<'_>, key: &str, list: &Option<List>) -> Vec<Domai
     items(list).filter_map(|text| service_name(report, key, text)).collect()
 }
 
-/// Validates a name, and reports it if it is already in `taken`.
+/// Validates a name, and reports it if it is already in `used_names`.
 fn new_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>, taken: &mut BTreeSet<Name>) -> Option<Name> {
     let name = report.name(key, text)?;
     if !taken.insert(name.clone()) {

@@ -99,7 +99,7 @@ fn ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]
         for other in same_host.iter().copied().chain([node]) {
             let own = std::ptr::eq(other.node, node.node);
             let clash = other.node.listeners.iter().find(|(candidate, taken)| {
-                // Of two on one node, the later in the table is reported.
+                // If two listeners of one node conflict, the later one is reported.
                 let earlier = !own || *candidate < listener;
                 let is_shared = |transport| candidate.uses(transport) && listener.uses(transport);
                 earlier && (is_shared(Transport::Tcp) || is_shared(Transport::Udp)) && meet(at, taken)

@@ -66,7 +66,7 @@ fn pattern(report: &mut Report<'_>, text: &Spanned<String>) -> Option<String> {
     Some(format!("{star}{name}"))
 }
 
-/// The names that an MX record may give the nodes.
+/// The host names by which an MX record may refer to the nodes.
 fn own_hosts(service: &ServiceConfig) -> Vec<String> {
     let of_role = service.role_names.get(&MailRole::Smtp).into_iter().flatten();
     let mut hosts = Vec::from_iter(of_role.chain(&service.names).map(Domain::to_string));

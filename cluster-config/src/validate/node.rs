@@ -86,7 +86,7 @@ fn host(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<St
     let host = text.get_ref();
     match host.parse::<IpAddr>() {
         Ok(address) if address.is_unspecified() => {
-            report.add(Some(text.span()), &key, format!("nobody can reach {address}"), advice);
+            report.add(Some(text.span()), &key, format!("{address} is not a reachable address"), advice);
             None
         }
         Ok(address) => Some(address.to_string()),
@@ -121,7 +121,7 @@ fn listeners(
                 Some(given.span()),
                 &key,
                 format!("there is no listener {name}"),
-                format!("known are {known}"),
+                format!("valid listeners are {known}"),
             );
         }
     }

@@ -30,13 +30,13 @@ pub(super) fn check(
         for (name, sender) in senders {
             let key = format!("node {}: sender", name.get_ref());
             let advice = "add the table [outbound], or leave this out";
-            report.add(Some(sender.helo.span()), &key, "no mail leaves this cluster", advice);
+            report.add(Some(sender.helo.span()), &key, "outbound mail is not configured", advice);
         }
         return None;
     };
     if senders.next().is_none() && table.smarthosts.iter().all(|smarthost| smarthost.domains.is_some()) {
         let advice = "add an [[outbound.smarthost]] without domains, or give a node a sender";
-        report.add(None, "outbound", "mail has no way out", advice);
+        report.add(None, "outbound", "outbound mail has no route", advice);
     }
     let mut allowance = |key: &str, given: &Option<Spanned<u32>>, default| {
         report.number(
@@ -178,7 +178,7 @@ fn oauth(report: &mut Report<'_>, key: &str, table: &SmarthostOauthTable) -> Sma
         report.add(
             Some(table.client_id.span()),
             key,
-            "there is nothing to get a token with",
+            "there is no credential to request a token with",
             advice,
         );
     }
@@ -218,7 +218,7 @@ pub(super) fn sender(
         };
         let address = address.to_canonical();
         let what = if address.is_unspecified() || address.is_multicast() {
-            format!("nobody can send from {address}")
+            format!("cannot send from {address}")
         } else if service.floating_addresses.contains(&address) {
             format!("{address} is a floating address")
         } else if addresses.contains(&address) {

@@ -41,7 +41,7 @@ pub(super) fn addresses(
         };
         let address = address.to_canonical();
         let what = if address.is_unspecified() || address.is_multicast() {
-            format!("nobody can connect to {address}")
+            format!("clients cannot connect to {address}")
         } else if addresses.contains(&address) {
             format!("{address} is listed twice")
         } else if addresses.len() == PUBLIC_ADDRESSES_MAX {

@@ -37,7 +37,7 @@ pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     None
 }
 
-/// Removes the innermost key or value at `wrong`. Returns the span of the table or array that contained it.
+/// Removes the innermost key or value at the span `invalid`. Returns the span of the table or array that contained it.
 fn take_from_table(table: &mut DeTable<'_>, own: Span, wrong: &Span) -> Option<Span> {
     let inner = table.iter_mut().find_map(|(_, value)| take_from_value(value, wrong));
     inner.or_else(|| {

@@ -1,4 +1,4 @@
-//! Tests of the founding plan: serialization, validation, and comparison with a cluster file.
+//! Tests of the bootstrap plan: serialization, validation, and comparison with a cluster file.
 
 use std::path::Path;
 

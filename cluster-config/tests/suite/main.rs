@@ -1,4 +1,4 @@
-//! Integration tests of the cluster file, the founding plan and the placement of replicas.
+//! Integration tests of the cluster file, the bootstrap plan and the placement of replicas.
 
 mod cluster_file;
 mod founding_plan;

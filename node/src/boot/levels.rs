@@ -19,7 +19,7 @@ pub(super) async fn ensure_shelves_are_known(setup: &Setup) -> anyhow::Result<()
         let (name, dir) = (shelf.config.name, shelf.config.dir);
         let label = ShelfLabel::new(&name, 0);
         let reading = spawn_blocking(move || read_level(&label, &dir));
-        // Other shelf errors are left to the shelf's keeper.
+        // Other shelf errors are left to the shelf's own worker.
         let mark = timeout(SHELVES_SAY_WITHIN, reading).await.ok()?.ok()?.ok()?;
         (mark.level > setup.knows).then_some((name, mark))
     });

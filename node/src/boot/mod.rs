@@ -70,7 +70,7 @@ use crate::status::NodeStatus;
 /// Creates the shelves of node `name`. This is done only once per node. Blocks.
 ///
 /// # Errors
-/// When they were made before, or something is in the way.
+/// If the shelves were already created, or something prevents their creation.
 pub fn make_shelves(file: &Path, name: &str) -> anyhow::Result<()> {
     make_shelves::make_shelves(&Setup::load(file, name, Level::KNOWN)?)
 }
@@ -153,7 +153,7 @@ impl Removed {
 /// key as older by `key_ahead`.
 ///
 /// # Errors
-/// When it cannot start, is [`Removed`], or meets a level that it does not know.
+/// If the node cannot start, is [`Removed`], or encounters a level that it does not support.
 pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<Ending> {
     // Install this first: without a handler, SIGHUP terminates the process.
     let hangup = signal(SignalKind::hangup())?;
@@ -357,7 +357,7 @@ async fn shut_down(
     if timeout(SESSIONS_END_WITHIN, sessions.wait()).await.is_err() {
         tracing::warn!(
             sessions = sessions.len(),
-            "some sessions did not end in time and are cut off"
+            "some sessions did not end in time, aborting them"
         );
     }
     if let Some(floating) = floating {
@@ -371,13 +371,13 @@ async fn shut_down(
     );
     let (closed, _) = tokio::join!(timeout(DELIVERIES_END_WITHIN, closer.turn()), hits);
     if closed.is_err() {
-        tracing::warn!("some deliveries stay open");
+        tracing::warn!("timed out closing deliveries, some stay open");
     }
     delivery.delivery_log.flush().await;
     // Any remaining events are submitted at the next start.
     let _ = timeout(EVENTS_END_WITHIN, journal.told()).await;
     if timeout(GROUPS_END_WITHIN, replicator.stop()).await.is_err() {
-        tracing::warn!("some groups did not end in time");
+        tracing::warn!("timed out stopping some groups");
     }
     if let Some(transport) = transport {
         transport.close(TRANSPORT_END_WITHIN).await;
@@ -389,7 +389,7 @@ async fn shut_down(
 fn start_exit_deadline() {
     let wait = move || {
         std::thread::sleep(STOP_WITHIN);
-        tracing::error!("node did not stop in time, and ends as if it were killed");
+        tracing::error!("shutdown timed out, exiting without cleanup");
         std::process::exit(1);
     };
     // If the thread cannot be spawned, the sender of the signal has to kill the process.
@@ -408,7 +408,7 @@ fn raise_descriptors(connections_max: u32) {
     });
     match raised {
         Ok(limit) if limit < needed => {
-            tracing::warn!(limit, wanted = needed, "few open files are allowed; raise LimitNOFILE");
+            tracing::warn!(limit, wanted = needed, "the open file limit is too low; raise LimitNOFILE");
         }
         Ok(_) => {}
         Err(error) => tracing::warn!(%error, "failed to raise the open file limit"),

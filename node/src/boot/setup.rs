@@ -1,4 +1,4 @@
-//! What a node is started with: the cluster file, its own part of it, the founding plan and the inventory.
+//! What a node is started with: the cluster file, its own part of it, the bootstrap plan and the inventory.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -30,12 +30,12 @@ pub(crate) struct Setup {
     /// The key that the node presents instead of the certificate in `credentials`.
     pub(crate) key: Arc<OwnKey>,
     pub(crate) machines: Arc<Machines>,
-    /// The highest level that this program knows.
+    /// The highest level that this binary supports.
     pub(crate) knows: Level,
 }
 
 impl Setup {
-    /// Reads everything that node `name` needs to start with a program that knows levels up to `knows`.
+    /// Reads everything that node `name` needs to start, for a binary that supports levels up to `knows`.
     pub(crate) fn load(file: &Path, name: &str, knows: Level) -> anyhow::Result<Self> {
         let config = ClusterConfig::load(file)?;
         let Some(node) = config.node(name).cloned() else {
@@ -46,7 +46,7 @@ impl Setup {
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
         let inventory = Inventory::load_or(&node.state_dir, &plan)?;
         for line in plan.differences(&config) {
-            tracing::warn!("the cluster file says otherwise than the founding, which counts: {line}");
+            tracing::warn!("the cluster file differs from the founding plan, which takes precedence: {line}");
         }
         let credentials = tls::Credentials::load(&node.node_certificate(), &node.authority())
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;

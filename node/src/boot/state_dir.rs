@@ -55,7 +55,7 @@ impl StateDir {
         let path = self.dir.join(PID_FILE);
         self.wrote_pid = true;
         if let Err(error) = fs::write(&path, format!("{}\n", std::process::id())) {
-            tracing::warn!(path = %path.display(), %error, "the node serves without a pid file");
+            tracing::warn!(path = %path.display(), %error, "failed to write the pid file, continuing without it");
             // No pid file is better than a stale or partial one.
             let _ = fs::remove_file(&path);
         }

@@ -186,7 +186,7 @@ pub(super) fn start(
     started
 }
 
-/// Starts the workers for mail to other sites, if any leaves. Returns those that have to end before the node shuts down. Blocks.
+/// Starts the workers for outbound mail, if it is configured. Returns those that must end before the node shuts down. Blocks.
 pub(super) fn start_sending(
     delivery: &DeliveryContext,
     status: &Arc<NodeStatus>,

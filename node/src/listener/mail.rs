@@ -284,7 +284,7 @@ assert [one.readline() for one in strangers] == [b"", b""]
 for one in [user] + newcomers:
     run(one, b"NOOP")
 "#;
-    /// Time for that, and for the socket to go.
+    /// Timeout for a script, and for the socket file to be removed.
     const PATIENCE: Duration = Duration::from_secs(60);
 
     fn ports(node: &TestNode) -> Arc<MailPorts> {
@@ -377,7 +377,7 @@ for one in [user] + newcomers:
             silent.push(client);
         }
         python(BE_GREETED, &[port.to_string()]).await;
-        // Not because those were given up before.
+        // Check that the stalled clients were not simply dropped earlier.
         for client in &silent {
             let read = client.try_read(&mut [0]).map_err(|error| error.kind());
             assert_eq!(read, Err(std::io::ErrorKind::WouldBlock));

@@ -31,14 +31,14 @@ impl Protocol {
     }
 }
 
-/// A client. Its methods return `OK`, or `+` and a decoded challenge, or the line that refuses.
+/// A test client. Its methods return `OK`, or `+` and a decoded challenge, or the rejection line.
 struct Talk {
     protocol: Protocol,
     client: Client,
 }
 
 impl Talk {
-    /// From a network that may send passwords in clear.
+    /// Connects from a network that may send passwords in cleartext.
     async fn open(protocol: Protocol, services: &TestServices) -> Self {
         let mut talk = Self::greeted(protocol, services, Peer::Local, None).await;
         talk.offered().await;
@@ -125,7 +125,7 @@ impl Talk {
         }
     }
 
-    /// The same up to the server's signature, which has to be right (RFC 5802 section 3).
+    /// Runs the exchange up to the server's signature, and asserts that the signature is correct (RFC 5802 section 3).
     async fn prove(&mut self, header: &str, binding: &[u8], name: &str, password: &str) -> Result<(), String> {
         let mechanism = if binding.is_empty() { SCRAM } else { SCRAM_PLUS };
         let bare = format!("n={name},r=ours");

@@ -8,7 +8,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-/// Crates of ours that each crate may name. Those that are not listed are above all others and may name any.
+/// The workspace crates that each crate may depend on. Unlisted crates are above all others and may depend on any.
 const ARROWS: &[(&str, &[&str])] = &[
     ("mail-model", &[]),
     ("mail-message", &["mail-model"]),
@@ -40,7 +40,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// The services and protocol grammars that each service may name. It may name any other crate below the services.
+/// The services and protocol grammars that each service may depend on. It may depend on any other crate below the services.
 const SERVICE_ARROWS: &[(&str, &[&str])] = &[
     ("node-base", &[]),
     ("net", &["node-base"]),
@@ -223,7 +223,7 @@ const BANNED: &[&str] = &[
 
 /// Lines of a file above its unit tests.
 const PRODUCTION_LINES_MAX: usize = 800;
-/// What ARCHITECTURE.md may take on a screen of 130 columns and 50 lines: two of them.
+/// The size limit of ARCHITECTURE.md: two screens of 130 columns and 50 lines.
 const MAP_COLUMNS: usize = 130;
 const MAP_LINES_MAX: usize = 100;
 
@@ -523,7 +523,7 @@ fn what_must_be_single_is_and_what_is_banned_is_not_there() {
     none("dependencies", findings);
 }
 
-/// The constants of a `limits.rs` that others can see, and those that its table names.
+/// The public constants of a `limits.rs`, and those that its table lists.
 fn bounds_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
     let declared = text.lines().filter(|line| line.starts_with("pub"));
     let declared = declared.filter_map(|line| Some(line.split_once("const ")?.1.split_once(':')?.0));
@@ -576,7 +576,7 @@ fn a_bound_that_its_table_leaves_out_is_found() {
     );
 }
 
-/// Words in the names of bounds.
+/// Words that mark a constant's name as a limit.
 const BOUND_WORDS: &[&str] = &[
     "AFTER", "BYTES", "EVERY", "KEPT", "MAX", "MIN", "ONCE", "PER", "ROWS", "TRIED", "WITHIN",
 ];
@@ -618,7 +618,7 @@ const NO_BOUNDS: &[(&str, &[&str])] = &[
     ("node/services/net/src/proxy.rs", &["HEAD_BYTES"]),
 ];
 
-/// Constants that are bounds by their type or name, above the tests of a file.
+/// Constants that are limits by their type or name, above the tests of a file.
 fn stray_bounds(text: &str) -> BTreeSet<&str> {
     let (production, _) = text.split_once("#[cfg(test)]\nmod tests").unwrap_or((text, ""));
     let constants = production
@@ -785,7 +785,7 @@ fn pages() -> BTreeMap<String, String> {
     pages
 }
 
-/// Where the links of a page lead, without those to the web: a path, or none for the page itself, and a heading.
+/// The link targets of a page, excluding web links: a path (empty for the page itself) and a heading.
 fn links_in(page: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     let targets = page
         .split("](")

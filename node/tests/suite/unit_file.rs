@@ -14,7 +14,8 @@ use node::limits::{STOP_WITHIN, descriptors_wanted};
 
 /// Where the unit puts the programs, in these tests.
 const BINDIR: &str = "/usr/local/bin";
-/// Of 10, by `systemd-analyze security`; below 2 is what it calls OK. A node needs the network and a low port.
+/// The highest exposure, out of 10, that `systemd-analyze security` may report; it rates below 2 as OK. A node needs the network
+/// and a low port.
 const EXPOSURE_MAX: f64 = 1.9;
 
 fn packaging() -> PathBuf {
@@ -105,7 +106,7 @@ fn a_node_that_is_to_restart_and_one_that_cannot_start_are_started_again_for_eve
     for key in ["SuccessExitStatus", "RestartMode"] {
         assert!(!unit().contains_key(key), "{key}");
     }
-    // It gives up after five starts within ten seconds.
+    // By default, systemd gives up after five starts within ten seconds.
     assert!(5 * seconds("RestartSec") > 10);
 }
 
@@ -126,7 +127,7 @@ fn user_and_directories_of_the_unit_are_those_that_are_made() {
 fn systemd_takes_the_unit_and_finds_the_node_confined() {
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("holdfast-node@n1.service");
-    // What it verifies includes that the programs are there.
+    // The verification also checks that the programs exist.
     let own = Path::new(env!("CARGO_BIN_EXE_holdfast-node"));
     let bindir = own.parent().expect("it is in a directory");
     let docs = dir.path().join("README.md");
@@ -152,7 +153,7 @@ fn systemd_takes_the_unit_and_finds_the_node_confined() {
     assert!(number <= EXPOSURE_MAX, "{said}");
 }
 
-/// `Type=notify` needs it. What a node says once it serves is seen in `chaos-tests/tests/suite/quickstart.rs`.
+/// `Type=notify` requires this. `chaos-tests/tests/suite/quickstart.rs` tests the notification of a node that serves.
 #[test]
 fn a_node_that_cannot_start_does_not_say_that_it_is_ready() {
     assert_eq!(one("Type"), "notify");

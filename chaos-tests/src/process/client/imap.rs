@@ -161,7 +161,7 @@ impl Imap {
         selected().ok_or_else(|| Trouble::Nonsense(format!("SELECT: {data:?}")))
     }
 
-    /// Appends a message, with a synchronizing literal if `waits`, and a non-synchronizing one otherwise (RFC 7888).
+    /// Appends a message, with a synchronizing literal if `is_synchronizing`, and a non-synchronizing one otherwise (RFC 7888).
     ///
     /// # Errors
     /// When the command fails.
@@ -210,7 +210,7 @@ impl Imap {
     /// Moves a message (RFC 6851) and returns its new location.
     ///
     /// # Errors
-    /// When the command fails; [`Trouble::Nonsense`] when the server moved nothing.
+    /// When the command fails; [`ClientError::Nonsense`] when the server moved nothing.
     pub fn move_to(&mut self, uid: u32, mailbox: &str) -> Result<Appended, Trouble> {
         let (data, words) = self.command(&format!("UID MOVE {uid} {mailbox}"))?;
         let texts = data
@@ -258,7 +258,7 @@ impl Imap {
     /// Waits in IDLE until the server reports at least `at_least` messages.
     ///
     /// # Errors
-    /// [`Trouble::Gone`] on a timeout.
+    /// [`ClientError::Gone`] on a timeout.
     pub fn wait_for_exists(&mut self, at_least: u32) -> Result<(), Trouble> {
         let is_told = |response: &Response| exists(&response.text).is_some_and(|exists| exists >= at_least);
         if self.news.drain(..).any(|response| is_told(&response)) {

@@ -53,8 +53,8 @@ impl From<std::io::Error> for Trouble {
     }
 }
 
-/// Retries while `is_for_now` classifies the error as temporary, as users of a busy server do. How long that lasts depends on the
-/// machine.
+/// Retries while `is_temporary` classifies the error as temporary, as users of a busy server do. How long that lasts depends on
+/// the machine.
 ///
 /// # Errors
 /// A permanent error, or the last temporary one at the timeout.

@@ -24,7 +24,7 @@ const TWO_SHELVES: Shape = Shape {
 /// The shelf that n2 always keeps.
 const KEPT: &str = "shelf1";
 
-/// Ids of the replicas on the shelf that is kept.
+/// Returns the ids of the replicas on the surviving shelf.
 fn kept_replicas(cluster: &Cluster) -> Vec<Value> {
     let (status, _) = cluster.status();
     let groups = status["groups"].as_array().expect("a list").iter();

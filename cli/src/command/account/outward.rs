@@ -93,7 +93,7 @@ pub(super) fn allow(global: &Global, client: &AdminClient, command: &Allow) -> a
     );
     ensure!(
         numbers.is_none_or(|(per_hour, per_day)| per_hour <= per_day),
-        "the hourly limit cannot exceed the daily limit"
+        "the hourly limit must not exceed the daily limit"
     );
     let call = SetAllowance {
         address: address.clone(),
@@ -102,7 +102,7 @@ pub(super) fn allow(global: &Global, client: &AdminClient, command: &Allow) -> a
     ask(global, client, &call)?;
     let text = match allowance {
         Some(allowance) => format!("may write to {}", numbers_of(allowance)),
-        None => "has the allowance of the cluster file".to_owned(),
+        None => "has the default allowance from the cluster file".to_owned(),
     };
     changed(global, address, "allowance set", &text)
 }
@@ -126,7 +126,7 @@ fn numbers_of(Allowance { per_hour, per_day }: Allowance) -> String {
     format!("{per_hour} recipients at other sites in an hour, and {per_day} in a day")
 }
 
-/// Lists the accounts for which `told` returns a text.
+/// Lists the accounts for which `describe` returns a text.
 fn list(
     global: &Global,
     client: &AdminClient,

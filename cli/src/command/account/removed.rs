@@ -73,7 +73,7 @@ pub(super) fn restore(
     };
     let made: AccountMade = global.block_on(client.anywhere(&call))??;
     let what = name(&removed);
-    let text = format!("{what} is back, with its mail and the new password");
+    let text = format!("{what} is restored, with its mail and the new password");
     let changed = Changed { what, done: "restored" };
     global.done(&text, &Made { changed, made })
 }

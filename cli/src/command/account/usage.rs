@@ -125,7 +125,7 @@ fn row(Measured { row, usage }: Measured) -> Vec<Cell> {
     vec![address, used, quota, full, messages, state, group, deleted]
 }
 
-/// Bytes used, quota, share of the quota, messages.
+/// Returns the cells for bytes used, quota, percentage of the quota, and message count.
 fn cells(usage: Option<UsageRow>) -> [Cell; 4] {
     let Some(usage) = usage else {
         return ["unknown"; 4].map(|text| Tone::Warning.cell(text));

@@ -263,7 +263,7 @@ impl GivenKey {
         let line = line.context("read the key")?;
         ensure!(
             !text::trimmed(&line).is_empty(),
-            "no key came on standard input: give the recovery key, which holdfast init showed once, or the backup key"
+            "no key on standard input: give the recovery key, which holdfast init showed once, or the backup key"
         );
         Self::parse(&line)
     }
@@ -279,7 +279,7 @@ impl GivenKey {
             Err(other @ InvalidBackupKey::OtherText) => {
                 let key = plain.parse::<RecoveryKey>();
                 Ok(Self::Recovery(key.with_context(|| {
-                    format!("{other}, and this is no recovery key either")
+                    format!("{other}, and this is not a recovery key either")
                 })?))
             }
             Err(error) => Err(error.into()),

@@ -66,7 +66,7 @@ pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
     let report = block_on(&progress, all_groups(prune, &progress))??;
     drop(progress);
     let text = format!(
-        "{} {} (backups of groups: {}, files of the log: {}, packs: {}); no moment after {} UTC is lost",
+        "{} {} (backups of groups: {}, files of the log: {}, packs: {}); every time after {} UTC stays restorable",
         if prune.dry_run { "would free" } else { "freed" },
         output::bytes(report.freed_bytes),
         report.backups,
@@ -76,7 +76,7 @@ pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
     );
     global.done(&text, &report)?;
     for Trouble { group, text } in &report.troubles {
-        note(&format!("group {group} is not pruned: {text}"));
+        note(&format!("group {group} was not pruned: {text}"));
     }
     Ok(match report.troubles.is_empty() {
         true => ExitCode::SUCCESS,
@@ -112,7 +112,7 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
             }
             // The location is unreachable: every further group would wait just as long and fail.
             Err(ArchiveError::Place(error)) if archive.groups().await.is_err() => {
-                report.fail(group.0, format!("{error}; nor are the groups after it"));
+                report.fail(group.0, format!("{error}; the remaining groups were skipped"));
                 break;
             }
             Err(ArchiveError::Fault(fault)) => {

@@ -26,7 +26,7 @@ pub(super) fn check(place: &Address, credential: &Credential, key: &BackupKey) -
     ask_program("--check-backup", &order)
 }
 
-/// Runs the node binary with `option`, sends it `order` as JSON, and reads its report. Blocks.
+/// Runs the node binary with `option`, sends it `request` as JSON, and reads its report. Blocks.
 pub(super) fn ask_program<T: DeserializeOwned>(option: &str, order: &impl Serialize) -> anyhow::Result<T> {
     let order = serde_json::to_vec(order)?;
     let program = std::env::current_exe().context("find this program")?;

@@ -155,7 +155,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
         order: restore.order(),
     };
     if let Some(at_ms) = restore.at.filter(|_| !global.quiet) {
-        note(&format!("that is --at {}", moment::exactly(at_ms)));
+        note(&format!("the exact time is --at {}", moment::exactly(at_ms)));
     }
     let (progress, mut all) = (global.progress(), RestoreReport::default());
     let followed = block_on(&progress, async {
@@ -182,7 +182,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
     show(global, restore, &all)?;
     troubles.iter().for_each(|text| note(text));
     if !troubles.is_empty() {
-        note(&format!("that is only a part: {} does the rest", again(restore, &all)));
+        note(&format!("the restore is incomplete: {} restores the rest", again(restore, &all)));
     }
     let has_all = |account: &RestoredAccount| account.lacking == 0 && account.metadata_left_out == 0;
     let is_whole = troubles.is_empty() && all.accounts.iter().all(has_all);

@@ -97,7 +97,7 @@ fn minute_of_day(text: &str) -> Result<u32, &'static str> {
     let parts = text.trim().split_once(':').filter(|(_, minute)| minute.len() == 2);
     match parts.map(|(hour, minute)| (hour.parse::<u32>(), minute.parse::<u32>())) {
         Some((Ok(hour @ 0..24), Ok(minute @ 0..60))) => Ok(60 * hour + minute),
-        _ => Err("a time of day is from 00:00 to 23:59"),
+        _ => Err("the time of day must be between 00:00 and 23:59"),
     }
 }
 

@@ -103,10 +103,10 @@ fn safety(config: &ClusterConfig, shelves: usize) -> Vec<String> {
         } else {
             "the file asks for one replica"
         };
-        lines.push(format!("no loss of a shelf is survived: {why}"));
+        lines.push(format!("the cluster cannot survive the loss of a shelf: {why}"));
     }
     if config.replication > config.nodes.len() {
-        let some = "the loss of a shelf is survived, that of a machine may not be: it takes three nodes";
+        let some = "the cluster survives the loss of a shelf, but may not survive that of a machine: that takes three nodes";
         lines.push(some.to_owned());
     }
     lines
@@ -168,7 +168,7 @@ fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
     };
     let plan = FoundingPlan::load(dir)?;
     let differences = plan.differences(config).into_iter();
-    let mut lines: Vec<String> = differences.map(|line| format!("founded otherwise: {line}")).collect();
+    let mut lines: Vec<String> = differences.map(|line| format!("differs from the founding plan: {line}")).collect();
     let mut inventory = Inventory::load_or(dir, &plan)?;
     // That node may have been offline or removed. Other users may not be allowed to read the administrator's directory.
     for dir in dirs.chain([&config.admin_dir]) {

@@ -83,7 +83,7 @@ pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
             in_node,
         } = of;
         note(&format!(
-            "{node} runs with another {key}: {in_node:?}, the file here has {in_file:?}; copy the file there, and restart it"
+            "{node} runs with a different {key}: {in_node:?}, the file here has {in_file:?}; copy the file there, and restart it"
         ));
     }
     if shown.limits_from.is_none() {

@@ -42,7 +42,7 @@ struct Which {
     subject: Option<String>,
 }
 
-/// An empty variable in a script must not select all mail.
+/// Rejects blank text, so that an empty variable in a script cannot select all mail.
 pub(in crate::command) fn some_text(text: &str) -> Result<String, &'static str> {
     match text.trim().is_empty() {
         true => Err("write some text, or leave the option out"),
@@ -201,7 +201,7 @@ fn nothing(filter: &DeletedFilter, report: &DeletedReport) -> String {
     match report.undelete_days {
         0 => "no deleted mail is kept: holdfast policy set --undelete-days 30 keeps it from now on".to_owned(),
         days if *filter == DeletedFilter::default() => {
-            format!("there is nothing to bring back from the last {days} days")
+            format!("there is nothing to restore from the last {days} days")
         }
         _ => "no deleted mail matches; without options the command shows all folders that have some".to_owned(),
     }
@@ -305,7 +305,7 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
         backup::note_what_it_keeps(global, client);
     }
     let text = format!(
-        "dropped {} ({}) of {address} for ever",
+        "permanently dropped {} ({}) of {address}",
         counted(changed.messages, "deleted message"),
         output::bytes(changed.bytes)
     );
@@ -358,7 +358,7 @@ fn finish(global: &Global, what: &str, done: &str, text: &str, changed: &Deleted
         return Ok(ExitCode::SUCCESS);
     };
     note(&format!(
-        "that is only a part, and the same command again does the rest. It stopped at this: {trouble}"
+        "only partly done; repeat the command to finish. Cause: {trouble}"
     ));
     Ok(FOUND.into())
 }

@@ -99,7 +99,7 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
     };
     ensure!(
         call.node.differences(node).is_empty(),
-        "{} was made when the cluster file described {name} differently: delete it, and repeat this",
+        "{} was created when the cluster file described {name} differently: delete it, and repeat this",
         dir.display()
     );
     // Check before prompting for the recovery key, or reporting that existing files are ready.
@@ -111,12 +111,12 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
     let entered = ask_others(global, &client, name, &call);
     learn(
         &mut client,
-        &entered.with_context(|| format!("{} is ready, and the same command goes on from there", dir.display()))?,
+        &entered.with_context(|| format!("{} is ready, and repeating the command resumes from there", dir.display()))?,
     );
     let done = match present {
-        Some(id) if id == call.node.id && !replace => "was entered before with these files",
+        Some(id) if id == call.node.id && !replace => "was already registered with these files",
         Some(id) if id == call.node.id => {
-            "was entered before with these files; to replace that node, delete them first"
+            "was already registered with these files; to replace that node, delete them first"
         }
         Some(_) => "is replaced: the old machine is locked out, and its replicas are rebuilt",
         None => "is added",
@@ -144,7 +144,7 @@ fn next_steps(config: &ClusterConfig, node: &NodeConfig, dir: &Path) -> String {
     let carry = match dir == node.state_dir {
         true => String::new(),
         false => {
-            format!("carry {from} to the machine of {name}, as {to}, and delete it here\ncarry {file} there, too\n")
+            format!("copy {from} to the machine of {name}, as {to}, and delete it here\ncopy {file} there, too\n")
         }
     };
     let run = format!("    holdfast-node --config {file} --node {name}");

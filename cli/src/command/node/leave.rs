@@ -43,7 +43,7 @@ pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
     };
     let Drained { copies } = global.block_on(client.anywhere(&call))??;
     let (done, then) = match copies {
-        _ if drain.cancel => ("in use again", "it takes replicas again".to_owned()),
+        _ if drain.cancel => ("in use again", "it accepts replicas again".to_owned()),
         0 => (
             "drained",
             format!("it is empty; holdfast node remove {what} removes it"),

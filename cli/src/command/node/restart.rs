@@ -133,7 +133,7 @@ async fn restart_one(
         .await
         .map_err(Stopped::before)?;
     let began = Instant::now();
-    progress.say(format!("{name} restarts"));
+    progress.say(format!("restarting {name}"));
     match client.call(node, &RestartNode {}).await {
         // It may have stopped before it could answer.
         Err(error) if !error.is_uncertain() => return Err(Stopped::before(error.into())),
@@ -156,7 +156,7 @@ async fn restart_one(
                 return Err(Stopped { is_missed, error });
             }
             Look::Away => {}
-            Look::Settles => progress.say(format!("{name} is back; waiting until all is in order")),
+            Look::Settles => progress.say(format!("{name} is back; waiting until the cluster is healthy")),
         }
         note_probations(&cluster, progress, &mut told);
         sleep(LOOK_EVERY).await;
@@ -228,7 +228,7 @@ impl Look {
         match self {
             Self::Away => format!("{name} did not come back: journalctl -u holdfast-node@{name}"),
             Self::Settles | Self::Serves(_) => {
-                format!("{name} runs again, and not all is in order: holdfast status")
+                format!("{name} is running again, but the cluster is not healthy: holdfast status")
             }
         }
     }

@@ -86,7 +86,7 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     )?;
     let next = next_step(&config, node, restore.out.as_deref());
     let state_dir = state_dir.display().to_string();
-    let text = format!("{state_dir} is that of {} again\n{next}", node.name);
+    let text = format!("{state_dir} is restored as the state directory of {}\n{next}", node.name);
     let node = node.name.to_string();
     global.done(&text, &Restored { node, state_dir, next })
 }
@@ -109,7 +109,7 @@ fn next_step(config: &ClusterConfig, node: &NodeConfig, out: Option<&Path>) -> S
     match out {
         Some(dir) => {
             let (from, to) = (dir.display(), node.state_dir.display());
-            format!("carry {from} to the machine of {name}, as {to}, and delete it here; then {start}")
+            format!("copy {from} to the machine of {name}, as {to}, and delete it here; then {start}")
         }
         None => format!("next, {start}"),
     }

@@ -43,7 +43,7 @@ pub(super) fn list(global: &Global, client: &AdminClient, filter: &QueueFilter, 
         })?;
     }
     if is_cut || !listed_in_part.is_empty() {
-        note("more waits: holdfast queue summary counts it, and holdfast queue list --all lists it");
+        note("more mail is queued: holdfast queue summary counts it, and holdfast queue list --all lists it");
     }
     if undeliverable > 0 && !global.json && !filter.asks_for_undeliverable() {
         note("undeliverable mail is kept: holdfast queue list --reason undeliverable lists it");

@@ -42,7 +42,7 @@ pub(super) fn run(
     if !rest.is_empty() {
         let deliveries: u64 = rest.iter().map(|sum| sum.deliveries).sum();
         note(&format!(
-            "{deliveries} more wait, in {} lines that are shown only in a pipe",
+            "{deliveries} more are queued, in {} lines that are shown only in a pipe",
             rest.len()
         ));
     }

@@ -124,7 +124,7 @@ fn name_servers<'a>(answer: &'a Answer, zone: &str) -> BTreeSet<&'a str> {
 async fn answers(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Domain) -> Outcome {
     let Some(port) = node.port(Listener::Dns) else {
         let why = "the zone sends nobody there; start the node, or set its public_addresses";
-        return Err(Verdict::Wrong.flaw(format!("node {} has entered no address", node.name), why));
+        return Err(Verdict::Wrong.flaw(format!("node {} has registered no address", node.name), why));
     };
     let places = Vec::from_iter(node.addresses.iter().map(|address| SocketAddr::from((*address, port))));
     for (place, (transport, over)) in places

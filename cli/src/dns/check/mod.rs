@@ -1,6 +1,6 @@
 //! Finds errors in the DNS. Checks judge what a name resolves to, so records may differ from those of `holdfast dns show`.
 //!
-//! To add a check, write a function from a [`Checker`] to a [`Finding`], and call it in [`findings`] or `domain::all`.
+//! To add a check, write a function from a [`Checker`] to a [`Finding`], and call it in [`findings`] or `domain::check_domain`.
 
 mod delegation;
 mod domain;
@@ -54,7 +54,7 @@ struct Flaw {
     why: String,
 }
 
-/// The result of a check: a description of the correct records, or a flaw.
+/// The result of a check: a description of the correct records, or a problem.
 type Outcome = Result<String, Flaw>;
 
 impl Verdict {

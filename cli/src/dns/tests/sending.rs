@@ -61,7 +61,7 @@ fn table(site: &Site) -> Table {
     table
 }
 
-/// The flaws with these TXT records at `example.org`.
+/// The problems found with these TXT records at `example.org`.
 fn with_spf(site: &Site, records: &[&str]) -> String {
     let mut table = table(site);
     let is_spf = |(name, data): &(String, Data)| name == "example.org" && data.kind() == "TXT";

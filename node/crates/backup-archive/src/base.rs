@@ -57,7 +57,7 @@ pub(crate) struct Head {
 /// Verification results that the writer of a base records.
 #[derive(Clone, Copy, Encode, Decode)]
 pub(crate) struct Audit {
-    /// The previous base's value plus one. It selected the subset of packs that was verified.
+    /// The previous base's `run_number` plus one. It selected the subset of packs that was verified.
     #[n(0)]
     pub(crate) turn: u64,
     /// Number of blobs of which no replica had an intact copy.

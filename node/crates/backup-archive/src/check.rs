@@ -215,11 +215,11 @@ impl Check<'_> {
 /// A summary of the bases of a group.
 #[derive(Default)]
 struct Bases {
-    /// Those that have all their pieces.
+    /// The bases that have all their pieces.
     whole: Vec<LogPosition>,
-    /// Those that end a gap which the cluster has left.
+    /// The bases that end a gap caused by the cluster itself.
     gap_ends: Vec<LogPosition>,
-    /// The receipts that they should have.
+    /// The receipts that the bases should have.
     receipts: Vec<Receipt>,
 }
 
@@ -249,7 +249,7 @@ fn open_pack(file: File<PackName>) -> Result<Pack, ArchiveError> {
     Ok(pack)
 }
 
-/// Also returns whether it should have a receipt.
+/// Verifies a segment. Returns its name and whether it should have a receipt.
 fn open_segment(file: File<SegmentName>) -> Result<(SegmentName, bool), ArchiveError> {
     if let Some(key) = &file.key {
         segment::open(&file.front, &file.body, key)?;

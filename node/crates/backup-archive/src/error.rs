@@ -21,7 +21,7 @@ pub enum ArchiveError {
     #[error("this place is not empty")]
     NotEmpty,
     /// The key is not the one that the label names.
-    #[error("the archive is sealed to the backup key {needs}, and this is {has}")]
+    #[error("the archive is sealed to the backup key {needs}, but the given key is {has}")]
     OtherKey {
         /// The key that the label names.
         needs: KeyId,
@@ -45,7 +45,7 @@ pub enum ArchiveError {
     /// Files disappeared while they were being read. This does not show what the archive contains.
     #[error("files of the archive went away while they were read: is its disk still mounted, or was that time pruned?")]
     Gone,
-    /// Another base of the same state has the name that a new one needs.
+    /// The name that a new base needs is taken by another base of the same state.
     #[error("{0} exists with other contents")]
     NameTaken(String),
     /// A library call failed, or a task ended early.
@@ -116,7 +116,7 @@ impl Flaw {
         self.in_file(file).into()
     }
 
-    /// Like `of`, but returns a [`Fault`].
+    /// Like `into_error`, but returns a [`Fault`].
     pub(crate) fn in_file(self, file: &str) -> Fault {
         let file = file.to_owned();
         Fault { file, flaw: self }
@@ -145,5 +145,5 @@ pub(crate) async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, ArchiveError> + Send + 'static,
 ) -> Result<T, ArchiveError> {
     let done = tokio::task::spawn_blocking(work).await;
-    done.map_err(|_| ArchiveError::Failed("a task of the archive"))?
+    done.map_err(|_| ArchiveError::Failed("an archive task"))?
 }

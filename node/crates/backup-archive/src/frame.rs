@@ -37,7 +37,7 @@ pub(crate) fn make(
     let head = minicbor::to_vec(head).map_err(|_| ArchiveError::Failed("encoding a file"))?;
     let len = HEAD_AT + head.len() + 3 * HASH + body.len();
     if len > ARCHIVE_FILE_BYTES_MAX {
-        return Err(ArchiveError::Failed("making a file of over a gibibyte"));
+        return Err(ArchiveError::Failed("encoding a file larger than 1 GiB"));
     }
     let mut bytes = Vec::with_capacity(len);
     bytes.put_slice(MAGIC);
@@ -146,7 +146,7 @@ impl Front {
         self.bytes.len() - (3 - number) * HASH
     }
 
-    /// One of the three hashes at its end.
+    /// Returns one of the three hashes at the end of the front.
     fn hash(&self, number: usize) -> &[u8] {
         &self.bytes[self.hash_at(number)..][..HASH]
     }

@@ -45,7 +45,7 @@ pub struct Route {
 }
 
 impl Route {
-    /// The last entry of its last file.
+    /// The last entry of the route's last file.
     pub(crate) fn end(&self) -> EntryId {
         self.steps.last().map_or(self.base, |step| step.segment.last).entry
     }
@@ -54,7 +54,7 @@ impl Route {
 /// A segment of a route.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Its first entries may be applied already.
+    /// The segment. Its first entries may already be applied.
     pub segment: SegmentName,
     /// The last of its entries that is on the route.
     pub upto: LogIndex,

@@ -37,7 +37,7 @@ pub struct BackupKey([u8; 32]);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidBackupKey {
     /// The text lacks the prefix of a backup key.
-    #[error("a backup key begins with {TEXT_BEGINS}")]
+    #[error("a backup key must begin with {TEXT_BEGINS}")]
     OtherText,
     /// The prefix is right, but the rest is invalid.
     #[error("the backup key is cut off or mistyped")]
@@ -69,7 +69,7 @@ impl BackupKey {
         })
     }
 
-    /// Seals it to the public key of a cluster's CA, a point of P-256. Then the recovery key opens it.
+    /// Seals this key to the public key of a cluster's CA, a P-256 point, so that the recovery key can open it.
     ///
     /// # Errors
     /// [`ArchiveError::Failed`], if `public` is not such a key.
@@ -166,7 +166,7 @@ impl SealingKey {
         Some(Self { public, naming })
     }
 
-    /// Its fingerprint, and that of its backup key.
+    /// The fingerprint of this key and of its backup key.
     #[must_use]
     pub fn id(&self) -> KeyId {
         KeyId(first_number(&blake3::hash(&self.to_bytes())))
@@ -197,7 +197,7 @@ impl SealingKey {
     pub(crate) fn file_key(&self) -> Result<(FileKey, Vec<u8>), ArchiveError> {
         let key = rand::random();
         let envelope = seal(DH_KEM_X25519_HKDF_SHA256_AES_256, &self.public, FILE_KEY_INFO, &key)?;
-        Ok((FileKey::of(&key).ok_or(ArchiveError::Failed("making a key"))?, envelope))
+        Ok((FileKey::of(&key).ok_or(ArchiveError::Failed("generating a key"))?, envelope))
     }
 }
 

@@ -80,13 +80,13 @@ pub struct SegmentName {
 }
 
 impl SegmentName {
-    /// Whether it has this entry.
+    /// Whether the segment contains this entry.
     pub(crate) fn has(&self, entry: EntryId) -> bool {
         let last = self.last.entry;
         entry.has_leader_of(last) && self.after.index < entry.index && entry.index <= last.index
     }
 
-    /// Whether it can be applied to the state after this entry, from its start or from its middle.
+    /// Whether the segment can be applied to the state after this entry, from its start or from its middle.
     pub(crate) fn follows(&self, entry: EntryId) -> bool {
         self.after == entry || self.has(entry)
     }

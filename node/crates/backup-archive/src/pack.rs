@@ -34,18 +34,18 @@ struct Head {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Slot {
     key: u32,
-    /// From the beginning of the file.
+    /// Offset from the beginning of the file.
     at: u32,
     len: u32,
 }
 
 impl Slot {
-    /// Its bytes in the file.
+    /// The piece's byte range in the file.
     pub(crate) fn range(self) -> Range<u64> {
         self.at.into()..u64::from(self.at) + u64::from(self.len)
     }
 
-    /// Its bytes in a part of the file that begins at `start`; `None` if that is too short.
+    /// Returns the piece's bytes from a part of the file that begins at `start`; `None` if the part is too short.
     pub(crate) fn within(self, part: &[u8], start: u64) -> Option<&[u8]> {
         let at = usize::try_from(u64::from(self.at).checked_sub(start)?).ok()?;
         part.get(at..)?.get(..self.len as usize)
@@ -141,7 +141,7 @@ impl Packer {
         self.body.len() >= PACK_BYTES
     }
 
-    /// Adds a piece that it does not have yet, sealed.
+    /// Seals and adds a piece. The pack must not contain it yet.
     pub(crate) fn seal(&mut self, name: PieceName, plain: &[u8], key: &SealingKey) -> Result<(), ArchiveError> {
         let (file_key, number) = match self.own.take() {
             Some(own) => own,
@@ -184,7 +184,7 @@ impl Packer {
         self.head.table.put_uint((self.body.len() - start) as u64, 4);
     }
 
-    /// The bytes of its file.
+    /// Returns the bytes of the pack file.
     pub(crate) fn finish(self, file: &str) -> Result<Bytes, ArchiveError> {
         frame::make(file, &self.head, &self.body, None)
     }

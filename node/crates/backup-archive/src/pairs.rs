@@ -19,7 +19,7 @@ pub(crate) fn compress(plain: &[u8]) -> Result<Vec<u8>, ArchiveError> {
     zstd::bulk::compress(plain, ZSTD_LEVEL).map_err(|_| ArchiveError::Failed("compressing"))
 }
 
-/// The pairs of what [`compress`] made; `None` for other bytes.
+/// Decodes the output of [`compress`] into pairs; `None` for any other input.
 pub(crate) fn unpack(packed: &[u8]) -> Option<Vec<(Bytes, Bytes)>> {
     let len = usize::try_from(zstd::zstd_safe::get_frame_content_size(packed).ok()??).ok()?;
     let mut left = Bytes::from(zstd::bulk::decompress(packed, len.min(ARCHIVE_FILE_BYTES_MAX)).ok()?);

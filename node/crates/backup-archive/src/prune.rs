@@ -49,8 +49,7 @@ pub struct Pruned {
 /// The pieces of the retained bases, each with whether the latest base uses it.
 type Needed = HashMap<PieceName, bool>;
 
-/// Prunes a group, retaining every state from `keep_from_ms` on, in milliseconds since 1970. With `is_trial` it only counts (dry
-/// run).
+/// Prunes a group, retaining every state from `keep_from_ms` on, in milliseconds since 1970. With `is_dry_run` it only counts.
 ///
 /// # Errors
 /// A fault of a retained base (before anything is deleted), a fault of a pack that must be copied, or an error of the place.

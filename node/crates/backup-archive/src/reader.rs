@@ -139,19 +139,19 @@ pub struct BaseReader {
 }
 
 impl BaseReader {
-    /// The level of its state.
+    /// The level of the base's state.
     #[must_use]
     pub fn level(&self) -> &LevelMark {
         &self.base.head.level
     }
 
-    /// How many pieces of its bodies are in no pack.
+    /// The number of body pieces of the base that are in no pack.
     #[must_use]
     pub fn lacking(&self) -> usize {
         self.lacking.len()
     }
 
-    /// How many pages of rows it has.
+    /// The number of pages of rows in the base.
     #[must_use]
     pub fn pages(&self) -> usize {
         self.rows.len().div_ceil(ROWS_PIECES_AT_ONCE)
@@ -173,7 +173,7 @@ impl BaseReader {
     }
 
     /// Reads the records of blobs, in the order of `indexes`. Gives `None` for a blob that the state does not refer to, that no
-    /// replica had intact, or that is [lacking](Self::lacking). Large batches save requests.
+    /// replica had intact, or that is [missing](Self::missing_piece_count). Large batches save requests.
     ///
     /// # Errors
     /// A fault of a pack, [`ArchiveError::Gone`], or an error of the place.

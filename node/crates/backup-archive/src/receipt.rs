@@ -62,7 +62,7 @@ impl Receipt {
         bases.chain(history.segments().iter().copied().map(Self::Segment))
     }
 
-    /// The last entry of its file.
+    /// The last entry of the file that the receipt is for.
     pub(crate) fn entry(self) -> EntryId {
         match self {
             Self::Base(position) | Self::Stall(position) => position.entry,
@@ -70,7 +70,7 @@ impl Receipt {
         }
     }
 
-    /// The file that it is for.
+    /// The base or segment file that the receipt is for.
     pub(crate) fn subject(self, group: GroupId) -> Option<String> {
         match self {
             Self::Base(base) => Some(base.file(group)),

@@ -191,7 +191,7 @@ pub struct BaseWriter {
     turn: u64,
     /// `None` while it runs on a blocking thread.
     cutter: Option<Box<Chunker>>,
-    /// At most one, which runs while the next pack is made.
+    /// At most one upload, which runs while the next pack is built.
     uploads: JoinSet<Result<u64, ArchiveError>>,
     added_bytes: u64,
 }

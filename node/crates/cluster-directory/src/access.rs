@@ -23,7 +23,7 @@ struct AccessEvent {
     account: AccountId,
 }
 
-/// Announces that sessions of `account` may have to end.
+/// Emits an event that sessions of `account` may have to end.
 pub(super) fn announce(txn: &mut StateTxn<'_>, account: AccountId) {
     txn.emit(ACCESS_TOPIC, record::seal(&AccessEvent { account }));
 }
@@ -37,7 +37,7 @@ pub enum AccessUpdate {
     Anything,
 }
 
-/// A subscription, see [`Directory::follow_access`].
+/// A subscription, see [`Directory::subscribe_access`].
 pub struct AccessFeed {
     feed: Feed,
 }

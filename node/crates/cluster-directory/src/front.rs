@@ -158,18 +158,18 @@ impl Directory {
                 group,
                 resumed,
             }),
-            other => Err(ChangeError::Unreadable(format!("{other:?} to a new account"))),
+            other => Err(ChangeError::Unreadable(format!("unexpected reply to adding an account: {other:?}"))),
         }
     }
 
-    /// Announces which program a node runs. Returns the cluster's level; a program that does not support it must exit.
+    /// Reports which program a node runs. Returns the cluster's level; a program that does not support it must exit.
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
     pub async fn announce(&self, command: Announce) -> Result<LevelMark, ChangeError> {
         match self.change(command).await? {
             ChangeReply::AtLevel(mark) => Ok(mark),
-            other => Err(ChangeError::Unreadable(format!("{other:?} to an announcement"))),
+            other => Err(ChangeError::Unreadable(format!("unexpected reply to a version report: {other:?}"))),
         }
     }
 
@@ -262,7 +262,7 @@ impl Directory {
         }
     }
 
-    /// The send-as rights of an account, and the notes about it. Needs [`Level::ACCOUNT_RULES`].
+    /// The send-as rights of an account, and its foreign From records. Needs [`Level::ACCOUNT_RULES`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -273,7 +273,8 @@ impl Directory {
         }
     }
 
-    /// A page of the accounts that have such rights or notes, by id, after `after`. Needs [`Level::ACCOUNT_RULES`].
+    /// A page of the accounts that have send-as rights or foreign From records, by id, after `after`. Needs
+    /// [`Level::ACCOUNT_RULES`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -559,7 +560,7 @@ impl Directory {
         match self.change(AddAnnouncement { text }).await? {
             ChangeReply::AnnouncementAdded { number } => Ok(number),
             other => Err(ChangeError::Unreadable(format!(
-                "{other:?} to a text for the service page"
+                "unexpected reply to adding an announcement: {other:?}"
             ))),
         }
     }

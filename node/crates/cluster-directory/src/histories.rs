@@ -177,7 +177,7 @@ fn levels(view: &StateView) -> Vec<Level> {
     std::iter::once(cluster.level).chain(groups).collect()
 }
 
-/// Everything that must hold between rows.
+/// Checks all invariants between rows.
 fn check(view: &StateView) {
     let accounts = accounts(view);
     let aliases: BTreeMap<Address, Alias> = table(view, key::ALIASES, |row| key::address_of(key::ALIASES, row));

@@ -59,13 +59,13 @@ pub(super) const BACKUP: &[u8] = &[0x60];
 pub(super) const GROUP_BACKUPS: &[u8] = &[0x61];
 /// The latest range of log entries that are all backup reports.
 pub(super) const BACKUP_REPORTS: &[u8] = &[0x62];
-/// Who holds the floating addresses.
+/// The holder of the floating addresses, and its term.
 pub(super) const TURN: &[u8] = &[0x40];
 /// Forwarding and sending rate limit of an account.
 pub(super) const OUTWARD: &[u8] = &[0x44];
 /// How many rules the allow and deny lists have, and how often they have changed.
 pub(super) const LISTS_HEAD: &[u8] = &[0x4C];
-/// Their rules.
+/// The rules of the allow and deny lists.
 pub(super) const LIST_RULES: &[u8] = &[0x4D];
 
 /// The announcements on the service page.
@@ -195,7 +195,7 @@ pub(super) fn naming(target: &Target) -> Vec<u8> {
     }
 }
 
-/// The key that records a reference from `namer`, of the kind `kind`, to `target`.
+/// The key that records a reference from `referrer`, of the kind `kind`, to `target`.
 pub(super) fn named(target: &Target, kind: u8, namer: &str) -> Vec<u8> {
     [naming(target).as_slice(), &[kind], namer.as_bytes()].concat()
 }

@@ -2,7 +2,7 @@
 //! one scan finds everything that refers to a target.
 //!
 //! Invariant: every referenced target exists. Its removal is rejected while anything refers to it, and every change of a referrer
-//! goes through [`rename`].
+//! goes through [`replace_references`].
 
 use std::ops::ControlFlow;
 
@@ -14,7 +14,7 @@ use super::record::Target;
 use super::rejection::{Refused, Rejection};
 use super::rows::{self, Rows};
 
-/// The value of a [`key::NAMED`] row is only a version; the key holds all the data.
+/// The value of a [`key::REFERENCES`] row is only a version; the key holds all the data.
 const VALUE: &[u8] = &[1];
 
 /// The source of a reference to a target. The numbers of the kinds are stored.
@@ -42,7 +42,7 @@ impl Referrer<'_> {
     }
 }
 
-/// Replaces the references of `namer` to `before` with references to `after`.
+/// Replaces the references of `referrer` to `before` with references to `after`.
 pub(super) fn rename(txn: &mut StateTxn<'_>, namer: &Referrer<'_>, before: &[Target], after: &[Target]) {
     for target in before {
         txn.delete(namer.row(target));
@@ -74,7 +74,7 @@ pub(super) fn settle(rows: &dyn Rows, target: &Target) -> Result<Target, Refused
     }
 }
 
-/// Like [`settle`], for an alias or a forwarding, which may also refer to an address in a foreign domain.
+/// Like [`resolve_local_target`], for an alias or a forwarding, which may also refer to an address in a foreign domain.
 pub(super) fn settle_member(rows: &dyn Rows, target: &Target) -> Result<Target, Refused> {
     let is_foreign = |address: &Address| rows::domain(rows, address.domain()).map(|record| record.is_none());
     match target {
@@ -99,7 +99,7 @@ pub(super) fn ensure_unreferenced(rows: &dyn Rows, target: &Target) -> Result<()
         Some((&POSTMASTER, _)) => "the postmaster policy".to_owned(),
         Some((&FORWARDING, id)) => format!("the forwarding of account {}", String::from_utf8_lossy(id)),
         Some((_, address)) => format!("the alias {}", String::from_utf8_lossy(address)),
-        None => return Err(super::record::damaged(&row, "nobody named").into()),
+        None => return Err(super::record::damaged(&row, "the reference has no referrer").into()),
     };
     Err(Rejection::StillNamed {
         what: target.clone(),

@@ -285,7 +285,7 @@ pub enum Rejection {
         #[n(0)]
         shelf: ShelfId,
     },
-    /// The account is in use.
+    /// The account has not been removed.
     #[n(31)]
     #[error("account {account} is not removed")]
     NotRemoved {
@@ -371,7 +371,7 @@ pub enum Rejection {
         #[n(0)]
         name: String,
     },
-    /// Every node has a shelf.
+    /// Every node must have a shelf.
     #[n(73)]
     #[error("node {name} would have no shelf: add one first, or remove the node")]
     NoShelfLeft {
@@ -415,7 +415,7 @@ pub enum Rejection {
     #[n(130)]
     #[error("the password has changed meanwhile")]
     PasswordChanged,
-    /// Each app password of an account has a name of its own.
+    /// App password names must be unique within an account.
     #[n(131)]
     #[error("the account has an app password of this name already")]
     AppPasswordExists,
@@ -423,7 +423,7 @@ pub enum Rejection {
     #[n(132)]
     #[error("the account has no such app password")]
     NoSuchAppPassword,
-    /// Another node has begun the next turn of the floating addresses.
+    /// Another node has begun the next term of the floating addresses.
     #[n(90)]
     #[error("the floating addresses have changed their holder meanwhile")]
     TurnPassed,

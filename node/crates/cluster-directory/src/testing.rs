@@ -88,7 +88,7 @@ pub fn founding() -> Found {
     }
 }
 
-/// A command that restores the cluster of [`founding`] on one node.
+/// A command that restores the cluster of [`bootstrap_command`] on one node.
 #[must_use]
 pub fn refounding() -> crate::Refound {
     let (node, shelf, groups) = (NodeId([0x21; 16]), ShelfId([0x31; 16]), founding().groups);
@@ -117,7 +117,7 @@ pub fn refounding() -> crate::Refound {
     crate::Refound { found, keeps_keys }
 }
 
-/// A node with one shelf, numbered like those of [`founding`].
+/// A command that adds a node with one shelf, numbered like those of [`bootstrap_command`].
 #[must_use]
 pub fn newcomer(n: u8) -> crate::AddNode {
     let traits = crate::ShelfTraits {
@@ -154,7 +154,7 @@ pub fn mark(level: u32) -> LevelMark {
     }
 }
 
-/// One of the nodes of [`founding`] starts with the release that brings the level `knows`, on new shelves.
+/// The report of a node of [`bootstrap_command`] that starts on new shelves, with the release that introduces the level `knows`.
 #[must_use]
 pub fn announce(node: u8, knows: u32) -> Announce {
     Announce {

@@ -25,13 +25,13 @@ impl Budget {
         self.pay_above(0, values, bytes)
     }
 
-    /// Like [`Budget::pay`], but the first `free` bytes are already paid for.
+    /// Like [`Budget::charge`], but the first `free` bytes have already been charged.
     pub(crate) fn pay_beyond(&mut self, free: usize, values: usize, bytes: usize) -> bool {
         let rest = (bytes + values * VALUE_OVERHEAD).saturating_sub(free);
         self.pay(0, rest)
     }
 
-    /// Like [`Budget::pay`], but leaves at least `reserve` bytes.
+    /// Like [`Budget::charge`], but leaves at least `reserve` bytes.
     pub(crate) fn pay_above(&mut self, reserve: usize, values: usize, bytes: usize) -> bool {
         let cost = bytes.saturating_add(values.saturating_mul(VALUE_OVERHEAD));
         if cost.saturating_add(reserve) > self.left {

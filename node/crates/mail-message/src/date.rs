@@ -73,7 +73,7 @@ impl SentDate {
     }
 }
 
-/// `value` with a blank for each comment, and without blanks around colons (RFC 5322 4.3 allows both within a time).
+/// Replaces each comment with a space and removes spaces around colons (RFC 5322 4.3 allows both within a time).
 fn without_comments(value: &[u8]) -> Vec<u8> {
     let mut plain: Vec<u8> = Vec::with_capacity(value.len());
     let mut rest = value;

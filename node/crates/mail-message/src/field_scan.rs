@@ -89,7 +89,7 @@ impl FieldScan {
         wanted.then_some(ScannedField { name, value })
     }
 
-    /// Bytes held.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn state_bytes(&self) -> usize {
         self.name.capacity() + self.value.capacity()
     }

@@ -126,7 +126,7 @@ impl HeaderDraft {
     }
 
     /// Determines the kind of the part. In a digest, a part without Content-Type is a message (RFC 2046 5.1.5). A container is
-    /// treated as text if the limits allow no more parts (`room` is false), and so is a multipart without a usable boundary.
+    /// treated as text if the limits allow no more parts (`can_nest` is false), and so is a multipart without a usable boundary.
     pub(crate) fn settle(self, in_digest: bool, room: bool, opens_global: bool) -> ParsedHeader {
         let Self {
             mut mime,

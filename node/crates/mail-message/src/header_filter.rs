@@ -77,7 +77,7 @@ impl HeaderFilter {
         rest
     }
 
-    /// The header range has ended.
+    /// Signals the end of the header range.
     pub fn finish(mut self, sink: &mut impl FnMut(&[u8])) {
         if self.at == At::Name {
             self.decide(None, sink);

@@ -41,7 +41,7 @@ enum At {
     Comment {
         dashes: u8,
     },
-    /// In an element of [`UNSEEN`], after `matched` bytes of its `end` tag.
+    /// In an element of [`HIDDEN_END_TAGS`], after `matched` bytes of its `end` tag.
     Unseen {
         end: &'static str,
         matched: usize,

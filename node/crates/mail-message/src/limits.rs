@@ -32,7 +32,7 @@ pub const ENVELOPE_TEXT_BYTES_MAX: usize = 128 << 10;
 /// recipients. Recipients leave the same amount again for senders.
 pub(crate) const ENVELOPE_RESERVE_BYTES: usize = 8 << 10;
 
-/// This many addresses fit in an envelope, unless each has a kilobyte. If there are more, some may have been omitted.
+/// An envelope always has space for this many addresses, unless each takes a kilobyte. Addresses beyond that may be omitted.
 pub const ADDRESSES_KEPT: usize = 100;
 
 /// Bytes that the MIME fields of one structure may take, [`VALUE_OVERHEAD`] included.
@@ -41,10 +41,10 @@ pub const MIME_TEXT_BYTES_MAX: usize = 128 << 10;
 /// Overhead of a value in addition to its bytes, in memory and in a record.
 pub const VALUE_OVERHEAD: usize = 32;
 
-/// Allowance for a type and a transfer encoding of typical length. Each part gets it in addition to [`MIME_TEXT_BYTES_MAX`],
-/// because a part is unreadable without them.
+/// Bytes reserved for a type and a transfer encoding of typical length. Each part gets them in addition to
+/// [`MIME_TEXT_BYTES_MAX`], because a part is unreadable without them.
 pub(crate) const TYPE_BYTES: usize = 2 * VALUE_OVERHEAD + 16;
-/// See [`TYPE_BYTES`].
+/// Bytes reserved per part for the transfer encoding. See [`TYPE_BYTES`].
 pub(crate) const ENCODING_BYTES: usize = VALUE_OVERHEAD + 16;
 
 /// Longest message id that is kept for threading, in bytes. Longer ids are ignored.

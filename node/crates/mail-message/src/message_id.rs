@@ -4,7 +4,7 @@ use crate::limits::{IN_REPLY_TO_MAX, MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, THREA
 use crate::params::{comment_len, unquote};
 use crate::part::RawText;
 
-/// The id in a Message-ID field. Where it has no brackets, its first word.
+/// Returns the id in a Message-ID field, or the first word if the field has no brackets.
 pub(crate) fn message_id(value: &[u8]) -> Option<RawText> {
     let mut first = None;
     each_id(value, |id| {

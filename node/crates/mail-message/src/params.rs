@@ -304,8 +304,8 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
     Some(decode_charset(charset, &bytes))
 }
 
-/// Replaces the pieces of each value by one parameter in UTF-8. It is called `name*` if a piece was encoded, and else `name`.
-/// Pieces that give no value stay as they are.
+/// Joins the RFC 2231 continuations of each value into one UTF-8 parameter, named `name*` if any piece was encoded and `name`
+/// otherwise. Pieces that yield no value are left unchanged.
 pub(crate) fn join_pieces(params: &mut Vec<Param>) {
     let base_of = |param: &Param| {
         let base = std::str::from_utf8(&param.name[..memchr::memchr(b'*', &param.name)?]).ok()?;

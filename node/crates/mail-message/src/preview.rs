@@ -48,7 +48,7 @@ impl Preview {
         })
     }
 
-    /// The preview: at most [`PREVIEW_CHARACTERS_MAX`] characters, with one blank between words.
+    /// Returns the preview: at most [`PREVIEW_CHARACTERS_MAX`] characters, with one space between words.
     #[must_use]
     pub fn finish(mut self) -> String {
         let mut text = String::new();
@@ -59,7 +59,7 @@ impl Preview {
 }
 
 impl Words {
-    /// Returns whether it is full.
+    /// Appends `text`. Returns whether the preview is full.
     fn push(&mut self, text: &str) -> bool {
         for letter in text.chars().filter(|letter| !is_invisible(*letter)) {
             if letter.is_whitespace() || letter.is_control() {

@@ -51,7 +51,7 @@ struct Line {
     start: u64,
     bytes: u64,
     ends_in_cr: bool,
-    /// The line may be a delimiter. `head` has its first bytes, and `has_text_behind` is set if non-whitespace follows them.
+    /// The line may be a delimiter. `head` has its first bytes, and `has_trailing_text` is set if non-whitespace follows them.
     may_delimit: bool,
     head: Vec<u8>,
     has_text_behind: bool,
@@ -149,7 +149,7 @@ impl StructureReader {
         }
     }
 
-    /// The message has ended.
+    /// Ends the message and returns its structure.
     #[must_use]
     pub fn finish(mut self) -> Structure {
         if let Some(delimiter) = self.delimiter() {
@@ -178,7 +178,7 @@ impl StructureReader {
         self.in_header
     }
 
-    /// Bytes of memory held, at most `limits::STATE_BYTES_MAX` whatever was read.
+    /// Returns the memory in use, in bytes. It is at most `limits::STATE_BYTES_MAX` for any input.
     #[must_use]
     pub fn state_bytes(&self) -> usize {
         let open: usize = self

@@ -55,7 +55,7 @@ pub enum RecordError {
     #[error("structure row is empty")]
     Empty,
     /// Written by a newer version.
-    #[error("structure row has format version {0}, this program knows {FORMAT_VERSION}")]
+    #[error("structure row has format version {0}, this program supports {FORMAT_VERSION}")]
     Version(u8),
     /// Longer than any valid row.
     #[error("structure row of {0} bytes is too long")]

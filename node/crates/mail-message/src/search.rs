@@ -3,7 +3,7 @@
 //! The search covers:
 //! - The headers of the message (TEXT only) and of enclosed messages, field by field, with encoded words decoded.
 //! - The file name and description from a part's MIME fields. TEXT also searches these fields whole, but BODY does not, since
-//!   nobody looks for "text/plain" in a body.
+//!   users do not search a body for "text/plain".
 //! - The readable text (`body_text.rs`) of text parts, and of message/* parts without children (delivery reports).
 //!
 //! Nothing else is searched, including the text between parts.

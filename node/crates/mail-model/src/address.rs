@@ -14,10 +14,10 @@ use crate::limits::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidAddress {
     /// No `@`, or nothing before it.
-    #[error("an address has a local part, @ and a domain")]
+    #[error("an address must have a local part, @ and a domain")]
     NoLocalPart,
     /// Over [`LOCAL_BYTES_MAX`], or with control characters.
-    #[error("the local part has at most {LOCAL_BYTES_MAX} octets and no control characters")]
+    #[error("the local part must have at most {LOCAL_BYTES_MAX} octets and no control characters")]
     LocalPart,
     /// Not a domain name.
     #[error("the domain is not a domain name")]

@@ -1,7 +1,7 @@
 //! Levels. A level is one number that fixes a cluster's behavior and its storage and wire formats, whichever releases are
 //! running.
 //!
-//! A release supports all levels up to [`Level::KNOWN`]. The cluster's directory records which level is allowed, and each group
+//! A release supports all levels up to [`Level::MAX_SUPPORTED`]. The cluster's directory records which level is allowed, and each group
 //! records in its own state which level is active. `docs/developer/levels.md` describes the lifecycle of a level.
 //!
 //! Invariants
@@ -147,7 +147,7 @@ impl Level {
         LEVELS.get(usize::try_from(self.0).ok()?)
     }
 
-    /// The one after it.
+    /// The next level.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0.saturating_add(1))

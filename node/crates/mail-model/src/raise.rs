@@ -1,4 +1,4 @@
-//! The rule for raising a cluster to its next level. The directory and its stand-ins all use it.
+//! The rule for raising a cluster to its next level. The directory and its test doubles all use it.
 
 use crate::{GroupId, Level, NodeId};
 

@@ -34,7 +34,7 @@ pub(crate) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
     bytes
 }
 
-/// Reads what [`seal`] wrote.
+/// Decodes the output of [`encode`].
 pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) -> Result<T, CodecError> {
     match bytes.split_first() {
         Some((&VERSION, body)) => Decoder::new(body)

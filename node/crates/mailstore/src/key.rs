@@ -539,7 +539,7 @@ pub(crate) fn outbound_rows_from(queued_ms: u64) -> KeyRange {
     )
 }
 
-/// The name in the key of an outbound row, or of an undeliverable message.
+/// The id in the key of an outbound row, or of an undeliverable message.
 pub(crate) fn outbound_name_of(key: &[u8]) -> Option<OutboundName> {
     outbound_name_at(key, 1)
 }
@@ -548,7 +548,7 @@ pub(crate) fn lane_entry(lane: Lane, due_ms: u64, name: OutboundName) -> Vec<u8>
     Key::lane(lane).number(due_ms).outbound_row(name).0
 }
 
-/// What is due in a lane from `due_ms` on.
+/// The entries of a sub-queue that are due from `due_ms` on.
 pub(crate) fn lane_from(lane: Lane, due_ms: u64) -> KeyRange {
     KeyRange {
         from: Key::lane(lane).number(due_ms).0,
@@ -560,7 +560,7 @@ pub(crate) fn lanes() -> KeyRange {
     Key::table(LANE).range()
 }
 
-/// Time and name in the key of an entry of a lane.
+/// The due time and row id in the key of a sub-queue entry.
 pub(crate) fn lane_entry_of(key: &[u8]) -> Option<(u64, OutboundName)> {
     Some((number_at(key, 18)?, outbound_name_at(key, 26)?))
 }

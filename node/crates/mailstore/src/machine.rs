@@ -20,7 +20,7 @@ impl StateMachine for MailMachine {
         let mut work = Work::new(txn, *at);
         let outcome = match codec::open::<AnyCommand>("command", payload) {
             Ok(command) if command.level() <= at.level => command.apply(&mut work),
-            // No leader takes a command above its group's level.
+            // No leader accepts a command above its group's level.
             Ok(_) | Err(_) => Err(Rejection::Malformed.into()),
         };
         match outcome {

@@ -49,7 +49,7 @@ pub struct Assignment {
     pub retired: bool,
     /// The replica that it replaces. `None` for the first holder of a seat.
     pub succeeds: Option<ReplicaId>,
-    /// How far it has come.
+    /// Its progress towards membership.
     pub stage: Stage,
     /// When it was lost to a failure, in milliseconds of log time.
     pub lost_ms: Option<u64>,

@@ -1,7 +1,7 @@
 //! Finds the moves that load shelves evenly: each gets replicas in proportion to its weight.
 //!
-//! The n-th replica on a shelf has a [`price`]. The shelf with the highest price gives a replica to the cheapest shelf that is
-//! equally safe. Node prices break ties between shelves. Of the candidate replicas, the one that best spreads leaders moves.
+//! The n-th replica on a shelf has a [`price`]. A replica moves from the shelf with the highest price to the cheapest shelf that
+//! is equally safe. Node prices break ties between shelves. Of the candidate replicas, the one that best spreads leaders moves.
 //!
 //! Invariants
 //! - No move changes the failure domains that a group's voters share.
@@ -31,7 +31,7 @@ pub(crate) struct Balance<'a> {
     nodes: BTreeMap<NodeId, NodeLoad>,
     /// Shelves by the price of their last replica.
     givers: BTreeSet<Offer>,
-    /// Open shelves by the price of one more.
+    /// Open shelves, by the price of one more replica.
     takers: BTreeSet<Offer>,
     /// Shelves whose replicas found no better location. They are retried after all others. Otherwise the shelves of a small rack,
     /// which keep the highest price, would be searched before every move.
@@ -55,7 +55,7 @@ struct Offer {
 }
 
 impl Offer {
-    /// Whether a move from here to `taker` is worth its cost.
+    /// Whether a move from this shelf to `target` is worth its cost.
     fn gains_by(&self, taker: &Self) -> bool {
         let are_nodes_apart = self.node_price * 100 > taker.node_price * (100 + NODES_APART_PERCENT_MAX);
         self.shelf_price > taker.shelf_price || self.shelf_price == taker.shelf_price && are_nodes_apart
@@ -210,7 +210,7 @@ impl<'a> Balance<'a> {
         }
     }
 
-    /// Adds a node's shelves to `givers` and `takers` at their current prices, or removes them.
+    /// Adds a node's shelves to `sources` and `targets` at their current prices, or removes them.
     fn offer(&mut self, node: NodeId, is_in: bool) {
         let Some(node) = self.nodes.get(&node) else { return };
         for &ShelfSite { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.scene.spot(*shelf)) {

@@ -49,7 +49,7 @@ pub struct DrainForecast {
 }
 
 impl Situation<'_> {
-    /// Predicts all future moves. `filled` comes from [`crate::Planner::note_room`]. `wall_ms` is as for
+    /// Predicts all future moves. `filled` comes from [`crate::Planner::record_free_space`]. `wall_ms` is as for
     /// [`crate::Planner::plan`].
     #[must_use]
     pub fn forecast(&self, filled: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {

@@ -3,10 +3,10 @@
 //!
 //! | file | question |
 //! |---|---|
-//! | `spots` | Which shelves fail together, and which one is best for a replica? |
+//! | `sites` | Which shelves fail together, and which one is best for a replica? |
 //! | `succession` | Which members should a group have, and what is the next step of a shelf? |
 //! | `seating` | Which step brings the number of groups and voters nearer to the goal? |
-//! | `scene` | Which replicas have to move at this moment? |
+//! | `required_moves` | Which replicas have to move at this moment? |
 //! | `balance` | Which further moves load the shelves evenly? |
 //! | `pace` | Which of those may begin now? |
 //! | `rebalance` | What has an administrator ordered, and what is its progress? |

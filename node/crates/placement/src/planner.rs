@@ -56,7 +56,7 @@ pub struct Decisions {
     pub homeless: Vec<Assignment>,
     /// The planner has stopped all moves because too many shelves were lost (DESIGN D8). Reported once.
     pub too_many_losses: bool,
-    /// A rebalance begins with these moves, or is finished.
+    /// The change of the rebalance state: it starts with these moves, or is finished.
     pub steer: Option<Steer>,
 }
 

@@ -1,6 +1,6 @@
 //! The rebalance record in the directory: state, pace and progress, but no moves. The CBOR field indices never change.
 //!
-//! Invariant: the directory's `apply` calls [`Rebalance::steered`], so its results may change only with a new level.
+//! Invariant: the directory's `apply` calls [`Rebalance::after_command`], so its results may change only with a new level.
 
 use minicbor::{Decode, Encode};
 use serde::{Deserialize, Serialize};

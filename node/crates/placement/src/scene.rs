@@ -106,7 +106,7 @@ pub(crate) struct Risk {
 pub(crate) struct Neighbours<'a>(Vec<(&'a ShelfSite, bool)>);
 
 impl Neighbours<'_> {
-    /// The risk of the replica if it were on `spot`.
+    /// The risk of the replica if it were on `site`.
     pub(crate) fn risk(&self, spot: &ShelfSite) -> Risk {
         let voters = self.0.iter().filter(|(_, both_vote)| *both_vote);
         Risk {
@@ -181,7 +181,7 @@ impl<'a> PlacementView<'a> {
         self.needed_up_to(just_lost, ARRIVING_PER_SHELF_MAX)
     }
 
-    /// Like `needed`, with at most `arriving_max` incoming replicas per shelf.
+    /// Like `required_moves`, with at most `arriving_max` incoming replicas per shelf.
     pub(crate) fn needed_up_to(&self, just_lost: &BTreeSet<ReplicaId>, arriving_max: usize) -> Plan {
         let (mut plan, mut loads) = (Plan::default(), Loads::of(self.groups));
         let mut filling_moves = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));

@@ -104,9 +104,9 @@ pub(crate) fn price(nth: u64, weight: u64) -> u64 {
     ((2 * nth).saturating_sub(1) << 36) / weight.max(1)
 }
 
-/// Chooses the shelf for one more replica of a group whose other replicas are on `beside`. It applies the rules of `place` to the
-/// shelves that pass `may_take`, and returns `None` if there are none. `carried` gives a shelf's replica count. The shelf
-/// `was_at` takes priority over load, because it may still hold the replica's bodies.
+/// Chooses the shelf for one more replica of a group whose other replicas are on `neighbours`. It applies the rules of `place` to
+/// the shelves that pass `can_accept`, and returns `None` if there are none. `replica_count` gives a shelf's replica count. The
+/// shelf `previous_shelf` takes priority over load, because it may still hold the replica's bodies.
 pub(crate) fn place_one(
     spots: &[ShelfSite],
     carried: impl Fn(ShelfId) -> u64,

@@ -5,7 +5,7 @@
 //! - A lost or moving replica stays a member until its successor replaces it, so the quorum size does not change.
 //! - If a replica has run and is now missing, its id is retired. Only a replica that never ran is created.
 //! - No replica is retired if its group would lose its majority of intact replicas ([`may_retire`]).
-//! - The directory's `apply` calls [`may_retire`] and [`is_in_motion`], so their results may change only with a new level.
+//! - The directory's `apply` calls [`may_retire`] and [`is_changing`], so their results may change only with a new level.
 //!
 //! Must not know: how rows are stored, disks, clocks.
 

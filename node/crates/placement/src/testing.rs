@@ -43,7 +43,7 @@ impl World {
         PlacementView::new(&self.spots, &self.groups, &self.uses)
     }
 
-    /// The cluster with all shelves healthy except the `odd` ones.
+    /// The cluster with all shelves healthy except those in `overrides`.
     pub(crate) fn situation(&self, odd: &[(ShelfId, Condition)]) -> Situation<'_> {
         let well = self.spots.iter().map(|spot| (spot.shelf, Condition::default()));
         Situation {

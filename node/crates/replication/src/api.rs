@@ -233,7 +233,7 @@ pub type CheckedPiece = (PieceSummary, Bytes);
 
 /// The client through which a front node writes and reads groups, wherever their replicas are. Each method gives one guarantee.
 ///
-/// `within` bounds the whole call, retries included.
+/// `within` is the timeout for the whole call, retries included.
 pub trait GroupClient: Send + Sync + 'static {
     /// Commits and applies `command` exactly once, despite failures.
     ///

@@ -4,7 +4,7 @@
 //! Each module owns its state and uses only the modules below it:
 //!
 //! ```text
-//! node, answers   the public handle, and the dispatcher for frames from other nodes
+//! node, dispatch  the public handle, and the dispatcher for frames from other nodes
 //!    v
 //! members         membership, leadership and level of a group
 //! archiving       reading a group for backups, and restoring its state
@@ -19,7 +19,7 @@
 //! ```
 //!
 //! Two calls go upwards, each through a trait of the lower module: a node sends requests to itself (`Handler`), and replicas
-//! fetch missing data from other replicas (`Elsewhere`). `tidy.rs` enforces the layering.
+//! fetch missing data from other replicas (`RemoteReplicas`). `tidy.rs` enforces the layering.
 //!
 //! Invariants
 //! - A reply to a request is given only after its entry is durable on a majority of the group's replicas and applied.

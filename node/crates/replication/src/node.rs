@@ -133,7 +133,7 @@ impl<C: Runtime> Replicator<C> {
 /// The shelves of this node.
 impl<C: Runtime> Replicator<C> {
     /// Sets which local shelves are low on free space, until the next call. A group with a majority of replicas on shelves with
-    /// [`Room::NoGrowth`] or less rejects commands that grow it (DESIGN D12).
+    /// [`FreeSpaceClass::NoGrowth`] or less rejects commands that grow it (DESIGN D12).
     pub fn set_short_of_room(&self, short_of_room: Vec<(ShelfId, Room)>) {
         self.node.peers.set_short_of_room(short_of_room);
     }
@@ -213,7 +213,7 @@ impl<C: Runtime> Replicator<C> {
         C::restart_stopped(&self.node, shelf).await;
     }
 
-    /// Registers doubtful replicas of a local shelf, until [`Replicator::end_replica`].
+    /// Registers doubtful replicas of a local shelf, until [`Replicator::stop_replica`].
     pub async fn keep_doubtful(&self, doubtful: Vec<Starting>) {
         self.node.replicas.keep_doubtful(doubtful).await;
     }

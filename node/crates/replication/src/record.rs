@@ -23,7 +23,7 @@ const VERSION: u8 = 1;
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
     /// A later version wrote it.
-    #[error("{what} record is of a form that this program does not know yet: {cause}")]
+    #[error("{what} record has a format that this version does not support: {cause}")]
     Newer {
         /// The kind of record.
         what: &'static str,
@@ -75,7 +75,7 @@ pub(crate) fn seal<T: Encode<()>>(row: &T, rest: &[u8]) -> Bytes {
     seal_parts(row, &[rest])
 }
 
-/// Like [`seal`], with the rest in parts. Each part is copied only once, because some hold megabytes.
+/// Like [`encode_record`], with the rest in parts. Each part is copied only once, because some hold megabytes.
 pub(crate) fn seal_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
     let rest_len: usize = parts.iter().map(|part| part.len()).sum();
     let mut bytes = Vec::with_capacity(ROW_BYTES + rest_len);
@@ -92,7 +92,7 @@ pub(crate) fn seal_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
     Bytes::from(bytes)
 }
 
-/// Decodes the output of [`seal`]. Returns the row and the bytes after it.
+/// Decodes the output of [`encode_record`]. Returns the row and the bytes after it.
 pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, record: &Bytes) -> Result<(T, Bytes), RecordError> {
     let body = match record.split_first() {
         Some((&VERSION, body)) => body,
@@ -100,7 +100,7 @@ pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, record: &Bytes
             let cause = format!("its version is {version}");
             return Err(RecordError::Newer { what, cause });
         }
-        Some(_) => return Err(RecordError::malformed(what, "its version was never written")),
+        Some(_) => return Err(RecordError::malformed(what, "its version is invalid")),
         None => return Err(RecordError::malformed(what, "it is empty")),
     };
     let mut decoder = Decoder::new(body);

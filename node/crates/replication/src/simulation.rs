@@ -75,7 +75,7 @@ pub fn question(request: &Bytes) -> Option<Question> {
     }
 }
 
-/// The positive reply to [`Question::Admit`].
+/// The positive reply to [`SafetyRequest::Admit`].
 #[must_use]
 pub fn admitted() -> Bytes {
     rpc::write_reply(&ReplyRow::Done, &[])

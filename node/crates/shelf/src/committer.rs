@@ -43,7 +43,7 @@ pub type Done = Box<dyn FnOnce(Result<(), ShelfError>) + Send>;
 /// An operation in the queue.
 pub(crate) struct Queued {
     pub(crate) replica: Arc<Replica>,
-    /// Its number within its replica.
+    /// The operation's sequence number within its replica.
     pub(crate) number: u64,
     pub(crate) op: Op,
     /// `None` when nobody waits for it to be durable.

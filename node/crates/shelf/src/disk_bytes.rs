@@ -16,7 +16,7 @@ pub(crate) fn forget(file: &File) -> io::Result<()> {
     Ok(posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED)?)
 }
 
-/// Drops the cached pages of the files of a directory, until `within` has passed. Skips files that cannot be opened: their
+/// Drops the cached pages of the files of a directory, until `timeout` has passed. Skips files that cannot be opened: their
 /// readers will get the error.
 pub(crate) fn forget_all(dir: &Path, within: Duration) -> io::Result<()> {
     let began = Instant::now();

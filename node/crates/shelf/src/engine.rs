@@ -204,7 +204,7 @@ pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     Some(end)
 }
 
-/// Gets key and value of one row; breaking ends the scan.
+/// Receives the key and value of one row. Returning `Break` ends the scan.
 pub type RowVisitor<'v> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'v;
 
 /// An ordered, durable key-value store. Implementations must uphold the invariants in the module documentation.
@@ -282,7 +282,7 @@ pub trait Engine: Send + Sync {
         self.snapshot()?.scan(column, range, visit)
     }
 
-    /// Drops one file from the page cache, or with `None` as many files as possible `within` that time. The next read then goes
+    /// Drops one file from the page cache, or with `None` as many files as possible within `timeout`. The next read then goes
     /// to the disk. Does nothing for an engine without files.
     fn drop_page_cache(&self, _file: Option<&str>, _within: Duration) {}
 
@@ -299,7 +299,7 @@ pub trait Engine: Send + Sync {
     /// Does nothing for an engine without files.
     fn reclaim_range(&self, _deleted: &KeyRange) {}
 
-    /// The files that hold its blobs, if it has files.
+    /// The files that hold the engine's blobs, if it has files.
     #[cfg(feature = "rocksdb")]
     fn blob_files(&self) -> Option<&crate::blob_files::BlobFiles> {
         None

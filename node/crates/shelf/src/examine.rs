@@ -96,7 +96,7 @@ impl Examination {
         !self.findings.is_empty() && self.findings.iter().all(|finding| finding.trouble.is_some())
     }
 
-    /// Whether this program has to leave the shelf as it is.
+    /// Whether this program must not write to the shelf.
     fn is_not_for_us(&self) -> bool {
         let mut identity = self.findings.iter().filter(|finding| finding.step == IDENTITY);
         identity.any(|finding| matches!(finding.class(), Some(ErrorClass::Refused | ErrorClass::Newer)))
@@ -247,7 +247,7 @@ fn identity_twice(config: &ShelfConfig) -> Result<(), StepError> {
     Ok(())
 }
 
-/// Like [`look`], but returns the first problem as an error.
+/// Like [`check_metadata`], but returns the first problem as an error.
 pub(crate) fn expect_fine(config: &ShelfConfig) -> Result<(), ShelfError> {
     let found = look(config);
     let trouble = found
@@ -318,6 +318,6 @@ fn keeps(dir: &Path, file: &str) -> Result<(), StepError> {
     if read == blake3::hash(&written) {
         Ok(())
     } else {
-        Err(StepError::link("other bytes came back than were written"))
+        Err(StepError::link("the bytes read back differ from those written"))
     }
 }

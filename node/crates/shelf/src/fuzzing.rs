@@ -19,9 +19,9 @@ pub const KINDS: u8 = 9;
 macro_rules! twice {
     ($record:ty, $bytes:expr) => {
         if let Ok(value) = minicbor::decode::<$record>($bytes) {
-            let once = minicbor::to_vec(&value).expect("a vector takes every byte");
+            let once = minicbor::to_vec(&value).expect("encoding to a vector cannot fail");
             let value: $record = minicbor::decode(&once).expect("what was written can be read");
-            assert_eq!(minicbor::to_vec(&value).expect("a vector takes every byte"), once);
+            assert_eq!(minicbor::to_vec(&value).expect("encoding to a vector cannot fail"), once);
         }
     };
 }
@@ -64,7 +64,7 @@ fn a_piece(record: &Bytes) {
     assert_eq!(
         read.is_ok(),
         piece::verify(record).is_ok(),
-        "one is right, the other not"
+        "decode and verify disagree"
     );
     let Ok((summary, plain)) = read else { return };
     assert_eq!(summary, piece::summary(record).expect("it was read"));

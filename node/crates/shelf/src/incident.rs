@@ -57,7 +57,7 @@ struct IncidentLog {
 #[derive(Default)]
 pub(crate) struct Incidents {
     kept: Mutex<IncidentLog>,
-    /// The number of the last one.
+    /// The number of the last incident.
     last: watch::Sender<u64>,
     /// Number of repaired pieces that no scrub had found.
     repaired_in_use: watch::Sender<u64>,

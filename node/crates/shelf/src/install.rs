@@ -45,7 +45,7 @@ pub struct StagedSnapshot {
 
 impl ReplicaStore {
     /// Begins to stage the snapshot named by `tag`. Data already staged for it stays. Of another snapshot only the blobs stay,
-    /// and the caller selects those that it needs ([`Staging::sort_blobs`]). Blocks.
+    /// and the caller selects those that it needs ([`Staging::retain_blobs`]). Blocks.
     ///
     /// # Errors
     /// `Refused` while a snapshot waits to be installed, or an engine error.
@@ -81,7 +81,7 @@ impl ReplicaStore {
     fn gathers(&self) -> Result<MutexGuard<'_, Option<Vec<u8>>>, ShelfError> {
         let gathers = self.replica.gathers.lock();
         if self.replica.installs.load(Ordering::Acquire) {
-            let detail = format_args!("replica {}: another one is being installed", self.id().0);
+            let detail = format_args!("replica {}: another snapshot is being installed", self.id().0);
             return Err(ShelfError::new(
                 &self.core.label,
                 ErrorClass::Refused,
@@ -244,7 +244,7 @@ impl StagedSnapshot {
     /// Makes the staged rows the replica's state, which then reflects the log up to `upto`. Returns immediately. When `done` gets
     /// `Ok`, the switch is durable and new views show it.
     pub fn install(mut self, upto: LogIndex, done: Done) {
-        // The write clears the `installs` flag. If the write never happens, the replica is retired or the shelf has failed, so
+        // The write clears the `is_installing` flag. If the write never happens, the replica is retired or the shelf has failed, so
         // nothing more will be staged.
         self.is_queued = true;
         let generation = self.generation;

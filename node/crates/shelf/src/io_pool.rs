@@ -94,7 +94,7 @@ impl IoPool {
                 label,
                 ErrorClass::Stalled,
                 "start i/o",
-                "too many calls wait for the shelf",
+                "too many calls are waiting for the shelf",
             ));
         }
         jobs.waiting.push_back(job);

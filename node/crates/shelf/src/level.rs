@@ -57,7 +57,7 @@ fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
         // If a faulty link hid the file, a newer shelf would pass for an old one. So check the listing too.
         None if is_listed(dir)? => Err(io::Error::new(
             io::ErrorKind::StaleNetworkFileHandle,
-            "listed, and not there",
+            "the file is listed but cannot be found",
         )),
         found => Ok(found),
     });

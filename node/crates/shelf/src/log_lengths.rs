@@ -116,7 +116,7 @@ fn durable_length(path: &Path) -> io::Result<u64> {
     let file = File::open(path)?;
     let mut end = file.metadata()?.len();
     file.sync_data()?;
-    // After a failed sync of RocksDB's, the cache has bytes that the disk lacks.
+    // If a sync by RocksDB has failed, the page cache holds bytes that are not on the disk.
     disk_bytes::forget(&file)?;
     while end > 0 {
         let start = (end - 1) / BLOCK_BYTES as u64 * BLOCK_BYTES as u64;

@@ -118,7 +118,7 @@ impl DiskLog<'_> {
     }
 
     fn missing(&self, index: LogIndex) -> ShelfError {
-        let detail = format_args!("replica {}: entry {} is not there", self.replica.id.0, index.0);
+        let detail = format_args!("replica {}: entry {} is missing", self.replica.id.0, index.0);
         ShelfError::damage(&self.core.label, "read log", detail)
     }
 }

@@ -65,7 +65,7 @@ enum Part {
 struct Edit {
     column: u64,
     log: Option<u64>,
-    /// Whether it has more than counters.
+    /// Whether the edit changes more than counters.
     has_content: bool,
     ends_snapshot: bool,
 }

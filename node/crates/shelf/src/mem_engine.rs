@@ -41,7 +41,7 @@ pub enum Crash {
     /// None of them, nor the last batches that were synced: the log on the disk was damaged, and recovery dropped what
     /// follows the damage.
     LoseSynced {
-        /// How many, at most [`SYNCED_KEPT`].
+        /// The number of batches to lose, at most [`UNDOABLE_BATCHES_MAX`].
         batches: usize,
     },
 }

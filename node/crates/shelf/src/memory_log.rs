@@ -4,7 +4,7 @@
 //! reader loop forever. The bindings offer no way to supply bytes, so during the open the file is replaced by a symbolic link to
 //! the copy. RocksDB reads each of these logs once, and then deletes it.
 //!
-//! Invariant: a file is replaced only while it has another hard link (`before.rs`).
+//! Invariant: a file is replaced only while it has another hard link (`open_rollback.rs`).
 
 use std::fs::{self, File};
 use std::io::{self, Write};

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Only [`init`] creates a shelf. Opening changes nothing before identity and level are checked.
-//! - A shelf that has lost acknowledged writes, or cannot show that it has not, is returned as [`Doubtful`]. It accepts no work
+//! - A shelf that has lost acknowledged writes, or cannot show that it has not, is returned as [`DoubtfulShelf`]. It accepts no work
 //!   until each of its replicas is marked as doubtful.
 //! - The clean shutdown marker is durably removed before the shelf accepts work.
 //! - Nothing is deleted before the opened state is verified (`recover.rs`).
@@ -35,15 +35,15 @@ use crate::shelf::{AtStop, Shelf};
 pub struct ShelfConfig {
     /// The name that the operator gave it, for errors, traces and metrics.
     pub name: String,
-    /// Its directory.
+    /// The shelf's directory.
     pub dir: PathBuf,
-    /// The cluster that it must belong to.
+    /// The cluster that the shelf must belong to.
     pub cluster: ClusterId,
-    /// The node that it must belong to.
+    /// The node that the shelf must belong to.
     pub node: NodeId,
-    /// The node's state directory; keeps a copy of its high-water mark.
+    /// The node's state directory, which stores a copy of the shelf's high-water mark.
     pub state_dir: PathBuf,
-    /// Directories of the node's other shelves; those that are there keep a copy each.
+    /// Directories of the node's other shelves. Each one that is present stores a copy of the mark.
     pub siblings: Vec<PathBuf>,
     /// Number of this opening within the process: the previous number plus one.
     pub epoch: u64,
@@ -75,28 +75,28 @@ impl ShelfConfig {
 /// The result of comparing an opened shelf with its high-water marks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RestartVerdict {
-    /// It has everything that it had at its clean shutdown.
+    /// The shelf has all data that it had at its clean shutdown.
     CleanStop,
-    /// It was not shut down cleanly, but has everything up to the highest surviving mark.
+    /// The shelf was not shut down cleanly, but has everything up to the highest surviving mark.
     Intact {
         /// The mark.
         mark: u64,
         /// The last batch found.
         recovered: u64,
     },
-    /// It has less than it acknowledged.
+    /// The shelf has lost acknowledged batches.
     LostAcknowledged {
         /// The last batch that is known to be acknowledged.
         mark: u64,
         /// The last batch found.
         recovered: u64,
     },
-    /// It was not shut down cleanly, and no mark survives to compare it with.
+    /// The shelf was not shut down cleanly, and no mark survives to compare it with.
     NoMark {
         /// The last batch found.
         recovered: u64,
     },
-    /// It failed its checks on a file system without hard links, where an opening cannot be rolled back.
+    /// The shelf failed its checks on a file system without hard links, where an opening cannot be rolled back.
     Unproved,
 }
 
@@ -142,7 +142,7 @@ impl RestartVerdict {
 pub enum Opened {
     /// The shelf is ready for use.
     Sound(Shelf, RestartVerdict),
-    /// Its replicas must not run as they are.
+    /// The shelf's replicas must not run in their current state.
     Doubtful(Doubtful),
 }
 

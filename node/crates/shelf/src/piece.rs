@@ -21,7 +21,7 @@ use crate::limits::{PIECE_BYTES, PIECE_OVERHEAD_MAX};
 const VERSION: u8 = 1;
 const CODEC_RAW: u8 = 0;
 const CODEC_ZSTD: u8 = 1;
-/// No bytes: see [`lost`].
+/// The record is a placeholder without data: see [`lost`].
 const CODEC_LOST: u8 = 2;
 const KEY_CLEAR: u16 = 0;
 const PLACE_WHOLE: u32 = u32::MAX;
@@ -33,7 +33,7 @@ const ZSTD_LEVEL: i32 = 1;
 const _: () = assert!(HEADER_BYTES <= PIECE_OVERHEAD_MAX);
 
 thread_local! {
-    // Their tables are large, and cost more to set up than a small message costs to compress.
+    // Reused per thread: their tables are large, and cost more to set up than a small message costs to compress.
     static COMPRESSOR: RefCell<io::Result<Compressor<'static>>> = RefCell::new(Compressor::new(ZSTD_LEVEL));
     static DECOMPRESSOR: RefCell<io::Result<Decompressor<'static>>> = RefCell::new(Decompressor::new());
 }
@@ -41,9 +41,9 @@ thread_local! {
 /// The position of a piece in its body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PiecePlace {
-    /// It is the whole body; its value is the body's BLAKE3.
+    /// The piece is the whole body; its value is the body's BLAKE3.
     Whole,
-    /// The piece with this number, from 0, of a body that has more; its value is a subtree's chaining value.
+    /// The piece with this number, from 0, of a body with several pieces; its value is a subtree's chaining value.
     Part(u32),
 }
 
@@ -54,7 +54,7 @@ pub struct PieceSummary {
     pub place: PiecePlace,
     /// Bytes of plain text, at most [`PIECE_BYTES`].
     pub plain_len: u32,
-    /// Its BLAKE3 hash or chaining value. See [`PiecePlace`].
+    /// Its BLAKE3 hash or chaining value. See [`PiecePosition`].
     pub value: [u8; 32],
 }
 
@@ -229,7 +229,7 @@ pub fn decode(record: &Bytes) -> Result<(PieceSummary, Bytes), PieceError> {
     Ok((summary, plain))
 }
 
-/// The plain bytes, if they are at most `plain_len`.
+/// Returns the plain bytes, if their length is at most `plain_len`.
 fn decompress(packed: &[u8], plain_len: usize) -> Option<Bytes> {
     let plain = DECOMPRESSOR.with_borrow_mut(|decompressor| {
         let decompressor = decompressor.as_mut().ok()?;

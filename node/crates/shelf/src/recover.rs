@@ -4,7 +4,7 @@
 //! | step | after a failure or a crash |
 //! |---|---|
 //! | 1. Read and check the files ourselves (`inventory.rs`). | nothing has changed |
-//! | 2. Hard-link each file (`before.rs`). | the links are removed |
+//! | 2. Hard-link each file (`open_rollback.rs`). | the links are removed |
 //! | 3. Let RocksDB replay checked copies of the logs (`memory_log.rs`). | the opening is rolled back |
 //! | 4. Compare what RocksDB found with step 1, and with what was acknowledged. | the same |
 //! | 5. Remove the links. This is the first deletion. | the opening is committed |
@@ -62,7 +62,7 @@ pub(crate) struct Recovered {
 }
 
 impl Recovery<'_> {
-    /// Opens it. The caller has locked the shelf.
+    /// Opens the database. The caller has locked the shelf.
     pub(crate) fn open(&self) -> Result<Recovered, ShelfError> {
         let opened = self.check_and_open();
         if opened.is_err() {
@@ -138,7 +138,7 @@ impl Recovery<'_> {
         Ok(recovered)
     }
 
-    /// Opens it on a file system without hard links, where nothing can be rolled back.
+    /// Opens the database on a file system without hard links, where nothing can be rolled back.
     fn open_in_place(&self, inventory: &Inventory, older: Option<String>) -> Result<Recovered, ShelfError> {
         tracing::warn!(shelf = %self.label.name, "the file system has no hard links, so a misread opening cannot be rolled back");
         let database = self.database();
@@ -161,7 +161,7 @@ impl Recovery<'_> {
             Err(error) => Some(error.to_string()),
         };
         if let Some(doubt) = doubt {
-            tracing::error!(shelf = %self.label.name, doubt, "failed to prove the opened state, and cannot roll it back");
+            tracing::error!(shelf = %self.label.name, doubt, "failed to verify the opened state, and cannot roll it back");
             recovered.is_proved = false;
         }
         Ok(recovered)

@@ -61,7 +61,7 @@ pub(crate) struct Inner {
 }
 
 impl Inner {
-    /// First index that may be appended next, if the log knows.
+    /// The index that must be appended next, if known.
     fn next(&self) -> Option<LogIndex> {
         let purged = self.purged.as_ref().map(|(upto, _)| *upto);
         self.last
@@ -185,7 +185,7 @@ impl ReplicaStore {
         self.replica.group
     }
 
-    /// The shelf that it is on.
+    /// The shelf that holds this replica.
     #[must_use]
     pub fn shelf(&self) -> &Shelf {
         &self.shelf
@@ -348,7 +348,7 @@ impl ReplicaStore {
                 });
             }
             if self.replica.lock().cuts == cuts {
-                let detail = format_args!("replica {}: entry {} is not there", self.replica.id.0, last.0);
+                let detail = format_args!("replica {}: entry {} is missing", self.replica.id.0, last.0);
                 return Err(ShelfError::damage(&self.core.label, "read log", detail));
             }
         }

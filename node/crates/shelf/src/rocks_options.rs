@@ -17,7 +17,7 @@ use crate::rocks_engine::SharedPool;
 /// Each log records the length of the previous one (`track_and_verify_wals`). A power failure may lose the end of one log and
 /// leave the next, or a listing may miss a log, and the recovered state must have no hole.
 ///
-/// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `before.rs` could not roll it back.
+/// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `open_rollback.rs` could not roll it back.
 ///
 /// A shelf that closes writes no table (`avoid_flush_during_shutdown`): it may have failed, or its disk may be unmounted.
 ///
@@ -132,7 +132,7 @@ mod tests {
         "table_factory=BlockBasedTable",
     ];
 
-    /// The same, for their tables.
+    /// The options that determine the format of tables.
     const OF_TABLES: &[&str] = &[
         "format_version=6",
         "checksum=kXXH3",
@@ -151,7 +151,7 @@ mod tests {
         "super_block_alignment_size=0",
     ];
 
-    /// The same, for logs and the manifest.
+    /// The options that determine the format of logs and the manifest.
     const OF_DATABASE: &[&str] = &[
         "wal_compression=kNoCompression",
         "recycle_log_file_num=0",

@@ -29,9 +29,9 @@ use crate::shelf::Shelf;
 /// The result of a complete scrub.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScrubReport {
-    /// When it began, in whole seconds.
+    /// When the scrub began, in whole seconds.
     pub began: SystemTime,
-    /// When it had read everything.
+    /// When the scrub finished reading.
     pub ended: SystemTime,
     /// Rows read.
     pub rows: u64,
@@ -39,7 +39,7 @@ pub struct ScrubReport {
     pub bytes: u64,
     /// Damaged pieces found.
     pub damaged: u64,
-    /// How many of those were repaired or are no longer referenced, as reported to [`Scrub::note_repaired`].
+    /// How many of those were repaired or are no longer referenced, as reported to [`Scrub::record_repair`].
     pub mended: u64,
 }
 
@@ -162,7 +162,7 @@ struct Part {
 }
 
 impl Part {
-    /// The keys from `place` to the end.
+    /// The keys from `position` to the end.
     fn from(&self, place: &[u8]) -> KeyRange {
         KeyRange {
             from: place.max(&self.start)[1..].to_vec(),

@@ -461,7 +461,7 @@ impl Shelf {
             let _one_at_a_time = core.one_replica_at_a_time.lock();
             let key = key::replica_record(id);
             if core.engine()?.get(Column::Shelf, &key)?.is_some() {
-                return Err(self.refused("create replica", id, "this id was given before"));
+                return Err(self.refused("create replica", id, "this id has already been used"));
             }
             let row = ReplicaRecord {
                 group: group.0,

@@ -38,7 +38,7 @@ impl StateView {
         }
     }
 
-    /// Attaches `edition` of the replica's cache, which must match this state.
+    /// Attaches `version` of the replica's cache, which must match this state.
     pub(crate) fn with_cache(self, replica: Arc<Replica>, edition: Edition) -> Self {
         let cached = Some((replica, edition));
         Self { cached, ..self }

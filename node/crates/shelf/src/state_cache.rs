@@ -5,8 +5,8 @@
 //! two, the cache is bypassed.
 //!
 //! Invariants
-//! - For a given edition, [`StateCache::get`] returns the same data as a snapshot taken during that edition.
-//! - A row from a snapshot is cached only while the snapshot's edition is current.
+//! - For a given version, [`StateCache::get`] returns the same data as a snapshot taken during that version.
+//! - A row from a snapshot is cached only while the snapshot's version is current.
 //! - Keys include the generation, so an install needs no invalidation: the replaced rows age out.
 //! - A write updates cached rows, but adds no new ones.
 //! - The cache holds at most [`STATE_CACHE_BYTES`]. A row is evicted if it goes unused while half that many bytes are used.
@@ -42,7 +42,7 @@ struct Rows {
     edition: u64,
     /// A write is under way, or has failed.
     is_open: bool,
-    /// By whole key.
+    /// The cached rows, by full key.
     known: HashMap<Vec<u8>, Row, RandomState>,
     /// An era ends when half of the bytes have been used in it.
     era: u64,
@@ -61,8 +61,8 @@ pub(crate) struct StateCache {
 }
 
 impl StateCache {
-    /// The current edition, unless a write is in progress. Call it before and after taking a snapshot. If both results are equal,
-    /// the edition matches the snapshot.
+    /// The current version, unless a write is in progress. Call it before and after taking a snapshot. If both results are equal,
+    /// the version matches the snapshot.
     pub(crate) fn edition(&self) -> Option<Edition> {
         let rows = self.rows.lock();
         (!rows.is_open).then_some(Edition(rows.edition))
@@ -77,7 +77,7 @@ impl StateCache {
         rows.use_row(key)
     }
 
-    /// Caches a row that was read from the snapshot of `edition`.
+    /// Caches a row that was read from the snapshot of `version`.
     pub(crate) fn fill(&self, edition: Edition, key: Vec<u8>, value: Option<Bytes>) {
         let mut rows = self.rows.lock();
         if rows.lasts(edition) {
@@ -90,7 +90,7 @@ impl StateCache {
         self.rows.lock().is_open = true;
     }
 
-    /// Applies a written batch to the cache, and starts a new edition.
+    /// Applies a written batch to the cache, and starts a new version.
     pub(crate) fn publish(&self, batch: &Batch) {
         let mut rows = self.rows.lock();
         rows.edition += 1;
@@ -112,7 +112,7 @@ pub(crate) struct NotInMemory(pub(crate) ShelfLabel);
 impl NotInMemory {
     fn refuse<T>(&self) -> Result<T, ShelfError> {
         let class = ErrorClass::NotInMemory;
-        Err(ShelfError::new(&self.0, class, "read memory", "it is on the disk"))
+        Err(ShelfError::new(&self.0, class, "read memory", "the row is not cached"))
     }
 }
 

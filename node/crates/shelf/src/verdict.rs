@@ -322,7 +322,7 @@ impl Evidence<'_> {
             return Verdict::TransientLink;
         }
         match last.map(ShelfError::class) {
-            // Wrong once, and right now.
+            // The read failed once, and now succeeds.
             Some(ErrorClass::Medium) | None => Verdict::TransientLink,
             Some(class) => Verdict::of(class),
         }

@@ -51,7 +51,7 @@ impl Worker for Eraser {
 }
 
 impl Eraser {
-    /// Works on whichever groups this node currently leads. The mail of a removed account is retained for `kept`.
+    /// Works on whichever groups this node currently leads. The mail of a removed account is retained for `retention`.
     pub fn new(store: Mailstore, directory: Directory, kept: Duration) -> Self {
         let kept_ms = u64::try_from(kept.as_millis()).unwrap_or(u64::MAX);
         Self {

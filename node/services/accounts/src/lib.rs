@@ -19,7 +19,7 @@ pub use self::erase::Eraser;
 /// Why an account was not created.
 #[derive(Debug, thiserror::Error)]
 pub enum CreateError {
-    /// Its password cannot be used.
+    /// The account's password cannot be used.
     #[error(transparent)]
     Password(#[from] MakeError),
     /// The directory refuses, or cannot be reached.

@@ -17,7 +17,7 @@ pub(super) async fn get(node: Node, _: GetAuthority) -> Result<Authority, Fail> 
             "the cluster was founded without the key of its CA; name the state directory of a node with --from",
         )
     })?;
-    tracing::info!("the sealed key of the CA was asked for");
+    tracing::info!("the sealed key of the CA was requested");
     let nodes = topology.nodes.into_iter().map(|info| NodeIdRow {
         name: info.record.name,
         id: info.id.to_string(),

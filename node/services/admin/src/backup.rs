@@ -99,7 +99,7 @@ pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
             .await
             .map_err(Fail::unavailable)?;
         if let Some(error) = made.err().filter(|error| error.kind() != ErrorKind::AlreadyExists) {
-            return Err(refusal(&node, &call.place, format_args!("make the directory: {error}")));
+            return Err(refusal(&node, &call.place, format_args!("create the directory: {error}")));
         }
     }
     let create = Archive::create(place(&call.place, &call.secret)?, label);

@@ -29,7 +29,7 @@ pub(super) async fn renew(node: Node, call: RenewCertificates) -> Result<Vec<Str
     for name in &names {
         if !acme::is_wanted(name, config, directory).await? {
             return Err(Fail::refused(format_args!(
-                "{name} is no name of the service, and not autoconfig, autodiscover or mta-sts of one of its domains"
+                "{name} is not a name of the service, and not autoconfig, autodiscover or mta-sts of one of its domains"
             )));
         }
     }

@@ -69,7 +69,7 @@ pub(super) async fn compare_group(node: Node, call: CompareGroup) -> Result<Copi
         }
         if began.elapsed() > COMPARED_WITHIN {
             return Err(Fail::unavailable(
-                "its replicas are still being read; ask again in a while",
+                "its replicas are still being read; retry later",
             ));
         }
     };

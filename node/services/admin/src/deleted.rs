@@ -46,7 +46,7 @@ pub(super) async fn undelete(node: Node, call: Undelete) -> Result<DeletedChange
     {
         return Err(Fail::refused(format_args!(
             "this mail takes {}, and the account uses {} of its {}. Select less, or raise the quota with holdfast account \
-             quota. With --over-quota it comes back anyway, and the account takes no new mail until it has room",
+             quota. With --over-quota it is restored anyway, and the account accepts no new mail until it is below its quota",
             bytes(needed),
             bytes(quota.used_bytes),
             bytes(limit)

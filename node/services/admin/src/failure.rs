@@ -126,7 +126,7 @@ impl From<CreateError> for Fail {
 
 /// Parses a call.
 pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, Fail> {
-    serde_json::from_slice(body).map_err(|error| Fail::refused(format_args!("the call cannot be read: {error}")))
+    serde_json::from_slice(body).map_err(|error| Fail::refused(format_args!("failed to parse the call: {error}")))
 }
 
 /// Parses an address from an administrator.

@@ -25,7 +25,7 @@ pub(super) async fn fresh(node: &Node) -> Result<Topology, Fail> {
     Ok(topology)
 }
 
-/// Like [`fresh`], but fails unless nodes and shelves can be changed.
+/// Like [`fresh_topology`], but fails unless nodes and shelves can be changed.
 pub(super) async fn changeable(node: &Node) -> Result<Topology, Fail> {
     let (topology, needed) = (fresh(node).await?, Level::GROWTH);
     if topology.cluster.level < needed {

@@ -95,7 +95,7 @@ impl Node {
     fn admit(&self, who: &Administrator) -> Result<(), Fail> {
         match self.local.config.refuses_admin(&who.0) {
             true => Err(Fail::refused(format_args!(
-                "the certificate of administrator {} is not taken any more, as the cluster file says (refused_admins)",
+                "the certificate of administrator {} is no longer accepted, as the cluster file says (refused_admins)",
                 who.0
             ))),
             false => Ok(()),
@@ -308,11 +308,11 @@ fn answered<C: Call>(who: &Administrator, outcome: Result<C::Reply, Fail>) -> Re
     let (administrator, call) = (&who.0, C::PATH);
     match outcome {
         Ok(reply) => {
-            tracing::debug!(administrator, call, "done");
+            tracing::debug!(administrator, call, "admin call succeeded");
             Json(reply).into_response()
         }
         Err(fail) => {
-            tracing::info!(administrator, call, error = %fail, "not done");
+            tracing::info!(administrator, call, error = %fail, "admin call failed");
             fail.into_response()
         }
     }

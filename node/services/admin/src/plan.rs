@@ -132,7 +132,7 @@ fn wait_text(names: &Names, wait: Wait) -> String {
         Wait::Losses => "many shelves were lost within ten minutes".to_owned(),
         Wait::Probation(shelf) => {
             let place = names.place(shelf);
-            format!("{place} is new or was in trouble lately; holdfast shelf trust {place} ends its probation")
+            format!("{place} is new or had a fault recently; holdfast shelf trust {place} ends its probation")
         }
     }
 }

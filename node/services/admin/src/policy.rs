@@ -101,7 +101,7 @@ pub(super) async fn set_detail(node: Node, call: SetDetail) -> Result<Done, Fail
     tracing::info!(
         domain = call.domain,
         enabled = call.enabled,
-        "details of addresses changed"
+        "plus addressing changed"
     );
     Ok(Done {})
 }

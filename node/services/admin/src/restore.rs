@@ -61,12 +61,12 @@ pub(super) async fn start(node: Node, call: StartRestore) -> Result<u64, Fail> {
         order,
     };
     let started = node.restores.start(job);
-    started.ok_or_else(|| Fail::unavailable("too many restores wait at this node"))
+    started.ok_or_else(|| Fail::unavailable("too many restores are queued on this node"))
 }
 
 pub(super) async fn report(node: Node, call: GetRestore) -> Result<RestoreReport, Fail> {
     let report = node.restores.report(call);
-    report.ok_or_else(|| Fail::refused("the node has ended the restore, or was started again"))
+    report.ok_or_else(|| Fail::refused("the node has ended the restore, or was restarted"))
 }
 
 /// Opens the archive. Another node may be able to reach a location that this one cannot.
@@ -89,7 +89,7 @@ async fn open(node: &Node, call: &GetLabel) -> Result<Archive, Fail> {
     };
     let opened = Archive::open(connect(&place, &credential).map_err(Fail::refused)?).await;
     opened.map_err(|error| {
-        let text = format!("node {} opens {place}: {error}", node.local.name);
+        let text = format!("node {} failed to open {place}: {error}", node.local.name);
         match error {
             ArchiveError::Place(_) | ArchiveError::NoArchive => Fail::unavailable(text),
             _ => Fail::refused(text),

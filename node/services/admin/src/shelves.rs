@@ -73,7 +73,7 @@ pub(super) async fn replace(node: Node, call: ReplaceShelf) -> Result<Done, Fail
     };
     rest.await.map_err(|error| {
         Fail::uncertain(format_args!(
-            "the replicas of the old shelf are given up, but the new one is not made yet: {error:#}"
+            "the replicas of the old shelf are abandoned, but the new one is not created yet: {error:#}"
         ))
     })?;
     shelf.examine_now().await;

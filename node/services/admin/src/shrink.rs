@@ -75,7 +75,7 @@ pub(super) async fn remove_shelf(node: Node, call: RemoveShelf) -> Result<Remova
         .await
 }
 
-/// `kind` is the command that drains it.
+/// Returns the advice to drain first. `kind` is the command that drains: `node` or `shelf`.
 fn drain_first(kind: &str, name: &str) -> String {
     format!("Run holdfast {kind} drain {name}, and wait until it is empty. Or add")
 }

@@ -84,7 +84,7 @@ fn reverse_path(sender: &str) -> Result<ReversePath, Fail> {
     let path = Mailbox::parse(sender).map(ReversePath::Mailbox);
     path.ok_or_else(|| {
         Fail::refused(format_args!(
-            "the sender {sender:?} is no address: name one with --from"
+            "the sender {sender:?} is not an address: name one with --from"
         ))
     })
 }
@@ -98,7 +98,7 @@ async fn recipients(directory: &Directory, given: &[String]) -> Result<Vec<Recip
     }
     let mut recipients = Vec::new();
     for text in given {
-        let address = Address::new(text).map_err(|_| Fail::refused(format_args!("{text:?} is no address")))?;
+        let address = Address::new(text).map_err(|_| Fail::refused(format_args!("{text:?} is not an address")))?;
         recipients.extend(route_recipients(text, directory.resolve(&address).await)?);
     }
     Ok(recipients)

@@ -46,7 +46,7 @@ pub(super) async fn raise(node: Node, call: RaiseLevel) -> Result<Done, Fail> {
         )));
     }
     node.directory.raise_level(LevelMark::of(to)).await?;
-    tracing::info!(level = %to, "the groups of the cluster may take up another level");
+    tracing::info!(level = %to, "the groups of the cluster may adopt a higher level");
     Ok(Done {})
 }
 

@@ -34,7 +34,7 @@ use super::{app_password, credential};
 /// An authenticated owner of an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoggedIn {
-    /// Which account.
+    /// The id of the account.
     pub account: AccountId,
     /// The mail group that holds it.
     pub group: GroupId,
@@ -349,7 +349,7 @@ impl Authenticator {
         }
     }
 
-    /// Restores the clients that [`Self::known_clients`] returned in an earlier process.
+    /// Restores the clients that [`Self::serialize_known_clients`] returned in an earlier process.
     pub(super) fn recall(&self, known_clients: &str) {
         self.memory().known = KnownClients::from_text(known_clients);
     }
@@ -631,7 +631,7 @@ mod tests {
     async fn guessing_in_parallel_gains_little_and_neither_keeps_the_owner_out_nor_who_comes_from_elsewhere() {
         const NETWORKS: u8 = 2;
         const PARALLEL: usize = 64;
-        // Of the clock that tests stop.
+        // Measured on the paused test clock.
         const TICK: Duration = Duration::from_millis(10);
         let cluster = Cluster::with_ann("pencil").await;
         assert!(cluster.log_in("ann", "pencil").await.is_ok());

@@ -22,7 +22,7 @@ pub fn report_denial(refusals: &Refusals, protocol: &'static str, peer: IpAddr, 
             return;
         }
         LoginError::Unavailable(error) => {
-            return tracing::warn!(target: TARGET, %error, "nobody can log in with a password that the local replica does not know");
+            return tracing::warn!(target: TARGET, %error, "directory unavailable, only passwords in the local replica are accepted");
         }
         LoginError::NotReady | LoginError::Busy | LoginError::TooManyConnections | LoginError::NoIssuerKeys => return,
     };

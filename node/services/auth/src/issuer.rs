@@ -96,7 +96,7 @@ impl Issuer {
     /// Validates a token and returns its log-in name. Cancel safe.
     pub(super) async fn name_in(&self, token: &Secret) -> Result<String, LoginError> {
         let token = token.expose();
-        let header = jsonwebtoken::decode_header(token).map_err(|_| invalid("it is no signed JWT"))?;
+        let header = jsonwebtoken::decode_header(token).map_err(|_| invalid("not a signed JWT"))?;
         if header.alg.family() == AlgorithmFamily::Hmac {
             return Err(invalid("it is not signed with a public key"));
         }
@@ -164,7 +164,7 @@ impl Issuer {
         self.known
             .send_modify(|known| (known.asked, known.is_current) = (Some(Instant::now()), false));
         let fetched = timeout(ISSUER_KEYS_WITHIN, Box::pin(keys::fetch(&self.config))).await;
-        let fetched = fetched.unwrap_or_else(|_| Err(anyhow::anyhow!("the issuer does not answer in time")));
+        let fetched = fetched.unwrap_or_else(|_| Err(anyhow::anyhow!("the request to the issuer timed out")));
         self.known.send_modify(|known| match fetched {
             Ok(keys) => {
                 if std::mem::take(&mut known.is_failure_told) {

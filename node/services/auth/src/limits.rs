@@ -57,8 +57,8 @@ pub const ISSUER_DOCUMENT_BYTES_MAX: usize = 512 << 10;
 /// Keys of the issuer that a node tries for one token. Only tokens that name no key need more than one.
 pub const ISSUER_KEYS_TRIED_MAX: usize = 8;
 
-/// Hashes that run or wait, per standing. When the queue is full, a log-in fails temporarily. With one hash at a time, the last
-/// one would wait about seven seconds.
+/// Hashes that run or wait, per trust level. When the queue is full, a log-in fails temporarily. With one hash at a time, the
+/// last one would wait about seven seconds.
 pub const HASHES_QUEUED_MAX: usize = 256;
 /// How long a log-in waits in the hash queue.
 pub const HASH_WAIT: Duration = Duration::from_secs(7);

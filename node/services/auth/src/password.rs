@@ -12,10 +12,10 @@ pub enum UnfitPassword {
     #[error("a password must not be empty")]
     Empty,
     /// More than a log-in can carry.
-    #[error("a password has at most {SASL_TEXT_BYTES_MAX} octets")]
+    #[error("a password must have at most {SASL_TEXT_BYTES_MAX} octets")]
     TooLong,
     /// Control characters, which clients cannot send (RFC 8265 section 4.2.1).
-    #[error("a password has no control characters")]
+    #[error("a password must not contain control characters")]
     Control,
 }
 

@@ -2,8 +2,8 @@
 //! does not starve known clients.
 //!
 //! Invariants
-//! - At most `at_once` hashes run, and at most [`HASHES_QUEUED_MAX`] of each standing run or wait.
-//! - The queues of the standings are served round-robin.
+//! - At most `concurrency` hashes run, and at most [`HASHES_QUEUED_MAX`] of each trust level run or wait.
+//! - The queues of the trust levels are served round-robin.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub(super) struct HashPool {
     conspicuous: Queue,
 }
 
-/// The queue of one standing.
+/// The queue of one trust level.
 struct Queue {
     places: Arc<Semaphore>,
     /// Only the holder waits for `running`, which is first come, first served.

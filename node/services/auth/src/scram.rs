@@ -185,7 +185,7 @@ fn sized(output: &[u8]) -> [u8; KEY_BYTES] {
 mod tests {
     use super::*;
 
-    /// Of the exchange in RFC 7677 section 3, which the tests of sessions play.
+    /// The salt of the exchange in RFC 7677 section 3, which the session tests replay.
     const SALT: &str = "W22ZaJ0SNY7soEsUEjb6gQ==";
 
     fn salt(iterations: u32) -> Salt {

@@ -49,7 +49,7 @@ impl SuccessCache {
         Entry(entry)
     }
 
-    /// Whether that password was right lately.
+    /// Whether this password was verified recently.
     pub(super) fn knows(&self, entry: &Entry, now: Instant) -> bool {
         self.entries.get(entry).is_some_and(|since| is_young(*since, now))
     }

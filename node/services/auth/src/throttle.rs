@@ -35,14 +35,14 @@ pub(super) enum LoginTarget {
     Unknown(u64),
 }
 
-/// How far a client is trusted. Each standing has its own queue, so a flood in one does not starve the others.
+/// How far a client is trusted. Each trust level has its own queue, so a flood in one does not starve the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Standing {
     /// Has logged in to this account from this network lately.
     Known,
     /// From a network with few failures.
     Unremarkable,
-    /// From a network with more.
+    /// From a network with many failures.
     Conspicuous,
 }
 
@@ -52,7 +52,7 @@ pub(super) struct Attempt {
     /// Where it comes from, the narrowest first.
     pub(super) networks: [ClientNetwork; 3],
     pub(super) aim: LoginTarget,
-    /// A keyed hash of aim, name and password.
+    /// A keyed hash of target, name and password.
     pub(super) guess: u64,
     /// Whether the account has logged in from there lately.
     pub(super) is_known: bool,

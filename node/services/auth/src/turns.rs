@@ -55,7 +55,7 @@ impl<K: Copy + Eq + Hash> AttemptQueues<K> {
         self.lines.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits for a permit in `line`, first come, first served. Cancel safe: a dropped call leaves the queue.
+    /// Waits for a permit in the queue of `key`, first come, first served. Cancel safe: a dropped call leaves the queue.
     pub(super) async fn take(&self, line: K) -> AttemptPermit<'_, K> {
         let free = {
             let mut lines = self.lock();

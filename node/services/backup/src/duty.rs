@@ -176,7 +176,7 @@ impl GroupState {
         [self.log.next(log, run_ms).filter(|_| !base_writes_log), base]
     }
 
-    /// See [`Facts::has_newcomer`]. `taps` must not be empty.
+    /// See [`PlanInputs::has_new_replica`]. `taps` must not be empty.
     fn has_newcomer(&mut self, taps: &[Tap], row: &GroupBackup) -> bool {
         let ((known, arrived_at), applied) = (&mut self.replicas, taps[0].applied());
         let now = Vec::from_iter(taps.iter().filter(|tap| tap.applied().0 > 0).map(Tap::replica));

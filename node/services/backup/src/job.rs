@@ -89,11 +89,11 @@ pub(super) struct Progress {
     pub(super) archived: Option<LogPosition>,
     pub(super) base: Option<BackupBase>,
     pub(super) added_bytes: u64,
-    /// Whether it may still write segments.
+    /// Whether the job may still write segments.
     pub(super) writes_log: bool,
-    /// Whether it has restarted the log. If so, its base is needed, regardless of the last state read from the directory.
+    /// Whether the job has restarted the log. If so, its base is needed, regardless of the last state read from the directory.
     pub(super) has_resumed: bool,
-    /// When it last made progress.
+    /// When the job last made progress.
     pub(super) stepped: Instant,
     pub(super) outcome: Option<Result<(), Stop>>,
 }
@@ -193,7 +193,7 @@ impl Work {
         });
     }
 
-    /// Archives segments until `is_far` returns true or no entry follows.
+    /// Archives segments until `is_done` returns true or no entry follows.
     async fn log(
         &self,
         writer: &Writer,

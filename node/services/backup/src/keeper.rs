@@ -1,4 +1,4 @@
-//! The worker that writes this node's share of the backup. `plan` decides, `duty` tracks the state, and `job` writes.
+//! The worker that writes this node's share of the backup. `plan` decides, `group_state` tracks the state, and `job` writes.
 //!
 //! Invariants
 //! - A round never waits for the destination or for a directory change, so a stopping replica is released within seconds.

@@ -1,6 +1,6 @@
 //! Decides what a node does for the backup of one group. No I/O, no clock.
 //!
-//! It is safe for two nodes to write at once, so the delays here only save work. The exception is [`Lost::Purged`], where the
+//! It is safe for two nodes to write at once, so the delays here only save work. The exception is [`LogLoss::Purged`], where the
 //! delay stops a replica from leaving a gap while another one still has the entries.
 
 use std::time::Duration;
@@ -35,7 +35,7 @@ pub(super) struct Facts<'a> {
     /// Whether a local replica started after the archived position. It may lack that log, and may replace a replica that has it.
     pub(super) has_newcomer: bool,
     pub(super) level: Level,
-    /// With the time since this node detected it.
+    /// Why the log cannot be continued here, and the time since this node detected that.
     pub(super) lost: Option<(Lost, Duration)>,
 }
 

@@ -20,12 +20,12 @@ use super::limits::{BACKUP_READBACK_EVERY, BACKUP_READBACK_RETRY, BACKUP_READBAC
 #[derive(Clone, Debug)]
 pub(super) struct Reading {
     pub(super) base: BackupBase,
-    /// How many pieces of bodies it lacks, or why it cannot be read.
+    /// How many body pieces the base lacks, or why it cannot be read.
     pub(super) missing_pieces: Result<u64, String>,
     at: Instant,
 }
 
-/// The latest reading of each group.
+/// The latest readback result of each group.
 pub(super) type Readings = BTreeMap<GroupId, Reading>;
 
 /// The readings for one destination, and the task that refreshes them.

@@ -86,7 +86,7 @@ impl<'a> Seeder<'a> {
         let replies = past.state_mut().refound(first).await?;
         ensure!(
             replies.len() == count,
-            "the group has left out one of its first commands"
+            "the group skipped one of its initial commands"
         );
         replies.iter().try_for_each(|reply| expect_done(group, reply))?;
 
@@ -111,7 +111,7 @@ impl<'a> Seeder<'a> {
 
     async fn past(&self, group: GroupId) -> anyhow::Result<(PastGroup, RestoredGroup)> {
         let pinned = self.restored.groups.iter().find(|pinned| pinned.id == group);
-        let pinned = *pinned.context("the plan names no state of it")?;
+        let pinned = *pinned.context("the plan has no state for this group")?;
         let open = PastGroup::open_at(&self.reader, (group, pinned.position()), (self.scratch, &self.pool));
         Ok((Box::pin(open).await?, pinned))
     }
@@ -180,7 +180,7 @@ fn expect_done(group: GroupId, reply: &[u8]) -> anyhow::Result<()> {
         tracing::warn!(%group, %account, "the account is newer than the backup of its group, and begins without mail");
     }
     for account in erased {
-        tracing::warn!(%group, %account, "the backup of its group has the account as erased: remove it again");
+        tracing::warn!(%group, %account, "the account is marked as erased in the backup of its group: remove it again");
     }
     Ok(())
 }

@@ -40,7 +40,7 @@ impl Answer {
                     is_queued |= !matches!(kept, StoredIn::Here(Accepted::Placed(_)));
                 }
                 Err(failure) => {
-                    // Prefer `Later`, which is not the recipient's fault and may clear sooner. A permanent refusal has the lowest
+                    // Prefer `TryLater`, which is not the recipient's fault and may clear sooner. A permanent refusal has the lowest
                     // priority.
                     let refusal = failure.refusal();
                     let is_first = refused.is_none_or(|before| before == Refusal::TooLarge);

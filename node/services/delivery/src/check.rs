@@ -23,8 +23,8 @@ pub(super) enum QuotaCheck {
     TooSmall,
 }
 
-/// Checks for each account, in order, whether a message of this size fits. Groups in `mute` are skipped, and groups that do not
-/// answer are added to it.
+/// Checks for each account, in order, whether a message of this size fits. Groups in `unresponsive` are skipped, and groups that
+/// do not answer are added to it.
 pub(super) async fn rooms(
     store: &Mailstore,
     accounts: &[Recipient],

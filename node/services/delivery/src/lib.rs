@@ -7,8 +7,8 @@
 //! |---|---|---|
 //! | an authenticated client sends | check that the account may send as the sender address | `sender` |
 //! | a recipient is named | resolve it to local accounts and remote addresses | `resolve` |
-//! | | check whether it may be remote | `way_out`, `srs` |
-//! | | check the quotas | `check` |
+//! | | check whether it may be remote | `relay_policy`, `srs` |
+//! | | check the quotas | `quota` |
 //! | the message arrives | complete a message that the site is responsible for | `submission` |
 //! | | remove the old Return-Path, and stream the bytes to the accounts' groups | `message` |
 //! | it is complete | check that the submitting account may use the From field | `sender` |

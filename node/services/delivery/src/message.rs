@@ -25,7 +25,7 @@ const REMOVED_FROM_OURS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
 pub struct Message {
     /// The writer of the body, or the error that ended the upload.
     pub(super) body: Result<BodyWriter, StoreError>,
-    /// Until its header is over.
+    /// Reads header fields. `None` once the header has ended.
     fields: Option<FieldReader<'static>>,
     message_id: Option<String>,
     delivered_to: Vec<Address>,
@@ -35,11 +35,11 @@ pub struct Message {
     pub(super) signing: Option<Box<Signing>>,
     /// The octets as received, if the message is screened.
     pub(super) content: Option<Box<ContentWriter>>,
-    /// Until the message is whole, if the site writes Authentication-Results.
+    /// Removes forged results if the site writes Authentication-Results. `None` once the message is complete.
     pub(super) forgeries: Option<Box<ForgedResultsFilter>>,
-    /// Until the body has begun.
+    /// Removes unwanted header fields. `None` once the body has begun.
     removal: Option<Box<HeaderFilter>>,
-    /// Of a submitted message, until it is whole.
+    /// Completes a submitted message. `None` once the message is complete.
     submission: Option<Box<Submission>>,
 }
 

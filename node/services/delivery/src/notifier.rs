@@ -36,7 +36,7 @@ pub struct NoticeRecipients {
 }
 
 impl NoticeRecipients {
-    /// Without those at other sites; `None` if nobody is left.
+    /// Drops the remote recipients. Returns `None` if no recipient is left.
     pub fn here(mut self) -> Option<Self> {
         self.elsewhere.clear();
         (!self.accounts.is_empty()).then_some(self)
@@ -54,7 +54,7 @@ pub enum NotifyError {
     Store(#[from] StoreError),
     #[error(transparent)]
     Dkim(#[from] NotReady),
-    #[error("its readers are at other sites, and the cluster file has no [outbound]")]
+    #[error("the recipients are at other sites, and the cluster file has no [outbound]")]
     NoWayOut,
 }
 

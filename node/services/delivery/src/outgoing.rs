@@ -31,7 +31,7 @@ use super::transaction::AcceptedRecipient;
 use super::{Refusal, Relayer, Transaction};
 
 impl Transaction {
-    /// The recipients elsewhere, once for each recipient that leads there.
+    /// The remote addressees, once for each recipient that resolves to them.
     pub(super) fn elsewhere(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Mailbox, &RemoteReason)> {
         self.addressees().filter_map(|(taken, destination)| match destination {
             Destination::Account(_) => None,
@@ -39,7 +39,7 @@ impl Transaction {
         })
     }
 
-    /// The client, if it has named a recipient elsewhere.
+    /// The client, if it has named a remote recipient.
     fn relayer(&self) -> Option<Relayer> {
         let has_named = self.elsewhere().any(|(.., way)| *way == RemoteReason::Named);
         self.origin.relayer.filter(|_| has_named)
@@ -58,12 +58,12 @@ impl Transaction {
         may_sign.then(|| self.context.dkim.begin())?.map(Box::new)
     }
 
-    /// The addresses here by which the message leaves.
+    /// The local addresses that forward the message.
     fn forwarders(&self) -> BTreeSet<&Address> {
         self.elsewhere().filter_map(|(.., way)| way.by()).collect()
     }
 
-    /// `None` if nothing leaves.
+    /// Whom the outgoing part is charged to; `None` if nothing is outgoing.
     fn originator(&self) -> Option<Originator> {
         Some(match (self.relayer(), self.forwarders()) {
             (Some(Relayer::Account(account, _)), _) => Originator::Account(account),
@@ -98,7 +98,7 @@ impl Transaction {
         Some(own)
     }
 
-    /// Builds what the store queues for other sites; `None` if nothing is outgoing. `rooms` has the quota results of the
+    /// Builds what the store queues for other sites; `None` if nothing is outgoing. `quotas` has the quota results of the
     /// accounts, in order.
     pub(super) async fn outgoing(
         &self,
@@ -193,7 +193,7 @@ impl Transaction {
         rewritten.await.ok_or(Refusal::Later)
     }
 
-    /// Tells the next site that we take the message for Junk.
+    /// The header field that marks the message as Junk for the next site, if it is Junk for every remote addressee.
     fn junk_mark(&self) -> &'static str {
         let mut leaving = self.screened().filter(|(_, to, _)| to.account().is_none());
         match leaving.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
@@ -202,8 +202,8 @@ impl Transaction {
         }
     }
 
-    /// Delivered-To shows a loop. All recipients elsewhere get the same prefix, and none may learn of another recipient. So the
-    /// field is there only if they all come by one address.
+    /// The trace headers for remote recipients. Delivered-To detects loops. All remote recipients share one prefix and must not
+    /// learn of each other, so the field is added only if one address forwards to all of them.
     fn outgoing_prefix(&self, date: InternalDate) -> String {
         let mut ways = self.elsewhere().map(|(.., way)| way);
         let delivered_to = match ways.next() {

@@ -17,7 +17,7 @@ pub(super) struct Placed {
     pub(super) open: Option<OpenDeliveries>,
 }
 
-/// Delivers to all of `recipients`, and to those elsewhere.
+/// Delivers to all of `recipients`, and to the remote recipients.
 pub(super) async fn place(
     store: Mailstore,
     body: BodyWriter,

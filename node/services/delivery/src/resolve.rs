@@ -36,7 +36,7 @@ pub(super) enum RemoteReason {
 }
 
 impl RemoteReason {
-    /// The address here by which the message leaves.
+    /// The local address that forwards or returns the message.
     pub(super) fn by(&self) -> Option<&Address> {
         match self {
             Self::Named => None,
@@ -53,7 +53,7 @@ impl Destination {
         }
     }
 
-    /// The address here that leads there.
+    /// The local address that resolves to this destination.
     pub(super) fn by(&self) -> Option<&Address> {
         match self {
             Self::Account(account) => Some(&account.address),
@@ -71,7 +71,7 @@ impl Destination {
     }
 }
 
-/// Whether these destinations of one recipient are accounts, and also an address elsewhere that none of these accounts forwards to.
+/// Whether one recipient's destinations include both accounts and a remote address that none of these accounts forwards to.
 pub(super) fn has_members_elsewhere(destinations: &[Destination]) -> bool {
     let accounts = BTreeSet::from_iter(destinations.iter().filter_map(|to| Some(to.account()?.account)));
     let is_member =
@@ -106,7 +106,7 @@ impl Transaction {
         is_first.then_some(destinations).ok_or(Refusal::TooManyRecipients)
     }
 
-    /// Returns the destinations of `mailbox`. It may itself be remote only if `way` is given.
+    /// Returns the destinations of `mailbox`. It may itself be remote only if `reason` is given.
     async fn find(&self, mailbox: &Mailbox, way: Option<RemoteReason>) -> Result<Vec<Destination>, Refusal> {
         let resolved = match mailbox.address() {
             Some(address) => self.context.directory.resolve(&address).await,

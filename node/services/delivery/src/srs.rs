@@ -50,7 +50,7 @@ pub(super) fn is_short_enough(address: &Mailbox) -> bool {
         .is_some_and(|len| len <= SRS_LOCAL_BYTES_MAX)
 }
 
-/// The token, if `way_back` came from a short address.
+/// The token, if `original` was decoded from a short address.
 pub(super) fn token_in(way_back: &Mailbox) -> Option<SenderToken> {
     let is_short = matches!(way_back.host(), Host::Domain(domain) if domain.as_str() == SHORT);
     let number = u128::from_str_radix(way_back.local(), 16).ok().filter(|_| is_short)?;
@@ -70,7 +70,7 @@ impl SrsKeys {
         (!keys.is_empty()).then_some(Self { keys, made_ms })
     }
 
-    /// The sender of mail that `ours` forwards. `None` if there is no way back to `sender`: it is too long, or has no domain.
+    /// The sender of mail that `ours` forwards. `None` if `sender` cannot be encoded: it is too long, or has no domain.
     pub(super) fn rewrite(&self, sender: &Mailbox, ours: &Domain, now_ms: u64) -> Option<Mailbox> {
         let Host::Domain(theirs) = sender.host() else {
             return None;

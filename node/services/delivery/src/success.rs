@@ -60,8 +60,8 @@ impl AcceptedRecipient {
 }
 
 impl Transaction {
-    /// Returns the DSN parameters that a queued delivery to an account of `taken` must store, if any. The queue trusts the sender
-    /// of a delivery that has them.
+    /// Returns the DSN parameters that a queued delivery to an account of `recipient` must store, if any. The queue trusts the
+    /// sender of a delivery that has them.
     pub(super) fn asked(&self, taken: &AcceptedRecipient) -> Option<RequestedDsn> {
         let has_any = self.dsn != MessageDsn::default() || taken.dsn != RecipientDsn::default();
         (has_any || self.is_sender_confirmed).then(|| RequestedDsn {

@@ -90,7 +90,7 @@ pub struct Transaction {
 pub(super) struct AcceptedRecipient {
     /// As the client gave it.
     pub(super) given: ForwardPath,
-    /// The notices that the client asks for.
+    /// The DSNs that the client requests.
     pub(super) dsn: RecipientDsn,
     /// Where its mail goes; never empty.
     pub(super) destinations: Vec<Destination>,
@@ -228,7 +228,7 @@ impl Transaction {
         })
     }
 
-    /// Those of them who are here.
+    /// The addressees that are local accounts.
     pub(super) fn accounts(&self) -> impl Iterator<Item = (&AcceptedRecipient, &cluster_directory::Recipient)> {
         self.addressees()
             .filter_map(|(taken, destination)| Some((taken, destination.account()?)))
@@ -252,7 +252,7 @@ impl Transaction {
         message
     }
 
-    /// Logs that the message was refused for its format with the reply `words`, and aborts it.
+    /// Logs that the message was refused for its format with the reply `outcome`, and aborts it.
     pub fn refuse(self, mut message: Option<Message>, words: &delivery_log::LoggedOutcome) {
         let message_id = message.as_mut().and_then(Message::message_id);
         let facts = MessageInfo { message_id, bytes: 0 };
@@ -360,7 +360,8 @@ impl Transaction {
         deadline: Instant,
     ) -> (Vec<Outcome>, Option<OpenDeliveries>) {
         let rooms = self.rooms_for(facts.bytes).await;
-        // With one answer for all, nothing leaves unless those here have the message, or it can wait for them.
+        // With one reply for all recipients, nothing goes to other sites unless the local accounts get the message, or it can be
+        // queued for them.
         let may_leave =
             self.queueing.is_some() && (rooms.is_empty() || self.origin.answers_each || self.has_alias_members());
         if !rooms.contains(&QuotaCheck::Left) && !may_leave {

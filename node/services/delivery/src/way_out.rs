@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::MAIL_OUT`] on.
-//! - A client names recipients elsewhere only as a [`Relayer`]. Nothing in an address or a message makes it one.
+//! - A client may name remote recipients only as a [`Relayer`]. Nothing in an address or a message makes it one.
 
 use net::peer::Peer;
 use std::net::IpAddr;

@@ -1,8 +1,8 @@
 //! Signs outgoing mail (RFC 6376, RFC 8463) with keys that the cluster makes. `docs/developer/dkim.md` has the states.
 //!
-//! On the node that leads the system group, `plan` decides and `keeper` acts; `published` asks the name servers. On every node
-//! `follower` reads the directory, `signing` and `canonical` digest a message, `key` signs it, and `report` tells administrators.
-//! `prefix` finds the signatures again when the message leaves.
+//! On the node that leads the system group, `plan` decides and `rotator` acts; `published` queries the name servers. On every
+//! node `follower` reads the directory, `signing` and `canonical` digest a message, `key` signs it, and `report` builds the
+//! status report. `prefix` finds the signatures again when the message is sent.
 //!
 //! Invariants
 //! - A key signs for a domain only after each authoritative server of that domain has shown its record, except those that

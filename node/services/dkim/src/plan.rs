@@ -140,7 +140,8 @@ mod tests {
             'u' => Presence::Unsure("unsure".to_owned()),
             _ => Presence::Nowhere("nowhere".to_owned()),
         };
-        // What has signed, where the former and the newest key are, what signs then, and what is said to lack.
+        // The previous signing key, the presence of the former and the newest key, the new signing key, and what is reported
+        // missing.
         for (old, found, new, lack) in [
             (None, "nu", None, Some("unsure")),
             (None, "ee", Some(2), None),

@@ -26,7 +26,7 @@ use super::outcome::{CommandResult, Done, DoneCode};
 use super::session::{InProgress, Session};
 
 impl Session {
-    /// The first message of a command is announced.
+    /// Handles the announcement of the first message of an APPEND.
     pub(super) async fn append_offered(&mut self, append: Append) -> Result<(), End> {
         let Append {
             tag,
@@ -53,7 +53,7 @@ impl Session {
         self.decide(tag, outcome)
     }
 
-    /// Has the client send the message, or refuses its command.
+    /// Tells the client to send the message, or rejects the command.
     fn decide(&mut self, tag: &Tag, outcome: Result<Box<Incoming>, Failure>) -> Result<(), End> {
         match outcome {
             Ok(incoming) => {

@@ -11,7 +11,7 @@ use super::outcome::Done;
 use super::session::{InProgress, Session};
 
 impl Session {
-    /// `None` when the exchange goes on.
+    /// Starts a SASL exchange. Returns `None` if the exchange continues.
     pub(super) async fn authenticate(&mut self, tag: &Tag, command: Authenticate) -> Result<Option<Done>, Failure> {
         let mut offered = self.applicant().mechanisms().iter().copied();
         let mechanism = offered.find(|name| *name == command.mechanism);
@@ -21,7 +21,7 @@ impl Session {
         self.sasl_step(tag, None, SaslStep::Begin(mechanism, initial)).await
     }
 
-    /// The client's answer to a challenge.
+    /// Handles the client's response to a challenge.
     pub(super) async fn auth_line(&mut self, line: AuthResponse) -> Result<(), End> {
         match std::mem::replace(&mut self.doing, InProgress::Nothing) {
             InProgress::Exchange(tag, exchange) => {

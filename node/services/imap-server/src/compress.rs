@@ -10,7 +10,7 @@ use super::outcome::Done;
 use super::session::Session;
 
 impl Session {
-    /// Answers, and compresses all that follows.
+    /// Sends the reply, then compresses all further traffic.
     pub(super) async fn compress(&mut self, tag: &Tag) -> Result<(), Failure> {
         if self.channel.deflate.is_some() {
             return Err(Failure::no(

@@ -42,7 +42,7 @@ impl Session {
         Ok(())
     }
 
-    /// Turns it on, also for the mailbox that is selected (section 3.1).
+    /// Enables change tracking, including for the selected mailbox (section 3.1).
     pub(super) fn track(&mut self, tracking: Tracking) {
         let was_off = self.tracking == Tracking::Off;
         self.tracking = self.tracking.max(tracking);
@@ -61,7 +61,7 @@ impl Session {
         }
     }
 
-    /// While an expunge is held back, a MODSEQ above it may have gone out. The client must not keep that one (section 3.2).
+    /// While an expunge is held back, a higher MODSEQ may have been sent. The client must not store that value (section 3.2).
     pub(super) fn lower_highest_modseq(&mut self, outcome: &mut CommandResult) {
         let tracked = self
             .selected
@@ -131,7 +131,7 @@ fn numbers_of(uids: &UidSet) -> NumberRanges {
 }
 
 impl Selected {
-    /// The end of EXPUNGE and MOVE. VANISHED has no MODSEQ, so the client gets it here (section 3.2.7; RFC 6851, section 4.4).
+    /// Completes EXPUNGE and MOVE. VANISHED has no MODSEQ, so the tagged reply carries it (section 3.2.7; RFC 6851, section 4.4).
     pub(super) fn expunged(&self, text: &'static str) -> Done {
         match self.tracking {
             Tracking::Qresync => Done::with(DoneCode::HighestModSeq(self.view.highest_modseq()), text),

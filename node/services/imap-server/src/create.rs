@@ -1,4 +1,4 @@
-//! CREATE (RFC 3501, section 6.3.3; USE, RFC 6154, section 3; MAILBOXID, RFC 8474): levels above that are missing are made too.
+//! CREATE (RFC 3501, section 6.3.3; USE, RFC 6154, section 3; MAILBOXID, RFC 8474). Missing parent mailboxes are created too.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! Decodes the transfer encoding of a part from any offset on.
 //!
-//! An offset in the decoded part says nothing about the offset in the message. So a session keeps checkpoints in the part that it
-//! has decoded last, and a client that fetches it in chunks costs linear time.
+//! A decoded offset cannot be mapped directly to an offset in the message. A session therefore keeps checkpoints for the part
+//! that it decoded last, so fetching a part in chunks takes linear time.
 
 use std::ops::Range;
 
@@ -18,13 +18,14 @@ use crate::octets::{Chunks, Octets};
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Part {
     pub(super) body: LogIndex,
-    /// Its part numbers. The range alone does not tell: messages with one body have trace headers of different lengths.
+    /// The part numbers. The range alone is ambiguous, because messages that share a body have trace headers of different
+    /// lengths.
     pub(super) path: Vec<u32>,
     pub(super) range: Range<u64>,
     pub(super) encoding: TransferEncoding,
 }
 
-/// The state of a decoder after so many bytes of its part.
+/// The state of a decoder at one offset in its part.
 #[derive(Clone)]
 struct Checkpoint {
     encoded: u64,
@@ -47,9 +48,9 @@ impl Checkpoints {
 /// One pass over a part.
 pub(super) struct Decoder<'a> {
     chunks: Chunks,
-    /// Read, and not decoded yet.
+    /// Bytes that have been read but not yet decoded.
     waiting: Bytes,
-    /// `None` behind the end.
+    /// `None` after the end of the part.
     state: Option<Checkpoint>,
     /// `None` if the part is not encoded.
     checkpoints: Option<&'a mut Vec<Checkpoint>>,

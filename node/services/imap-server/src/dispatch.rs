@@ -104,7 +104,7 @@ impl Session {
         }
     }
 
-    /// The caller must flush first. Cancel safe in all its parts.
+    /// Waits for the next wake-up. The caller must flush first. Every branch is cancel safe.
     async fn wait(&mut self) -> Result<Action, End> {
         let keep_alive_at = match self.doing {
             InProgress::Idle { keep_alive } => Some(keep_alive),
@@ -210,7 +210,7 @@ impl Session {
         }
     }
 
-    /// Runs a command; `None` when its answer comes with a later event.
+    /// Runs a command. Returns `None` if its reply is sent after a later event.
     async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
         self.track_for(&command)?;
         let done = match command {

@@ -39,7 +39,7 @@ pub(super) enum End {
 }
 
 impl End {
-    /// The node stops.
+    /// The node is shutting down.
     pub(super) const STOPPING: Self = Self::Bye(Some(Code::Unavailable), Cow::Borrowed("the server shuts down"));
     /// An administrator ended the session, closed the account or changed its password.
     pub(super) const LOCKED_OUT: Self = Self::Bye(
@@ -59,7 +59,7 @@ impl Failure {
         Self::No(Some(code), text.into())
     }
 
-    /// A change to a mailbox that was opened with EXAMINE.
+    /// The failure for a change to a mailbox that was opened with EXAMINE.
     pub(super) fn read_only() -> Self {
         Self::no(Code::ReadOnly, "the mailbox is open for reading only")
     }
@@ -72,7 +72,7 @@ impl Failure {
         }
     }
 
-    /// The error of a change that puts messages into a mailbox: if it is missing, CREATE helps (RFC 3501, section 7.1).
+    /// Maps an error from adding messages to a mailbox. A missing mailbox gets TRYCREATE (RFC 3501, section 7.1).
     pub(super) fn of_target(error: StoreError) -> Self {
         match error.rejection() {
             Some(rejection @ (Rejection::NoSuchMailbox | Rejection::NotSelectable)) => {

@@ -1,4 +1,4 @@
-//! IDLE (RFC 2177): pushes updates until the client sends DONE. `news.rs` sends them.
+//! IDLE (RFC 2177): pushes updates until the client sends DONE. `updates.rs` sends them.
 
 use imap_wire::Tag;
 use imap_wire::limits::IDLE_KEEPALIVE;

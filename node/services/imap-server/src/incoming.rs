@@ -15,18 +15,18 @@ use super::error::{End, Failure};
 use super::limits::{APPEND_WITHIN, MULTIAPPEND_WITHIN};
 use super::outcome::{CommandResult, Done, DoneCode};
 
-/// Messages on their way into a mailbox.
+/// The state of an APPEND in progress.
 pub(super) struct Incoming {
     pub(super) mailbox: MailboxId,
     /// The name of that mailbox and the client's text for it, if they differ.
     pub(super) spelling: Option<(MailboxName, Box<str>)>,
-    /// For messages that come without a date.
+    /// The time zone for messages that are appended without a date.
     pub(super) zone: ClusterZone,
     /// The messages that have arrived completely.
     pub(super) appending: Appending,
     /// The account's quota before the first message.
     pub(super) quota: Quota,
-    /// Messages that the mailbox had then.
+    /// The mailbox's message count before the first message.
     pub(super) in_mailbox: u32,
     /// Count and size of all announced messages.
     pub(super) announced: Amount,
@@ -44,7 +44,7 @@ pub(super) struct CurrentMessage {
 }
 
 impl Incoming {
-    /// When the session ends, unless more arrives.
+    /// Returns the time at which the session ends unless more data arrives.
     pub(super) fn ends_at(&self) -> Instant {
         self.upload.deadline()
     }
@@ -65,7 +65,7 @@ impl Incoming {
         }
     }
 
-    /// Returns the resources that the previous message still holds.
+    /// Finishes the current message and starts the next. Returns the resources that the previous message still holds.
     pub(super) async fn take_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
         self.announced.messages += 1;
         self.announced.bytes = self.announced.bytes.saturating_add(message.size);

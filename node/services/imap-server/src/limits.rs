@@ -47,9 +47,9 @@ pub const SMALL_MESSAGE_BYTES: u64 = 256 << 10;
 pub const BATCH_BYTES: u64 = 128 << 10;
 /// Messages of one such batch.
 pub const BATCH_MESSAGES: usize = 64;
-/// Batches that FETCH BODY reads side by side, while it sends as many: unpacking and checking take longer than sending.
+/// Batches that FETCH BODY reads concurrently while it sends as many, because unpacking and verifying take longer than sending.
 pub const BATCHES_AT_ONCE: usize = 2;
-/// Messages that are read side by side where they cannot be read at once.
+/// Messages that are read concurrently if they cannot be read in one batch.
 pub const MESSAGES_READ_AHEAD: usize = 4;
 /// Selected header fields up to this size are buffered between counting and sending; longer ones are read twice.
 pub const FILTERED_BYTES_KEPT: usize = 64 << 10;

@@ -29,7 +29,7 @@ struct Listed<'a> {
     info: Option<&'a MailboxInfo>,
     /// The name itself meets the selection options.
     is_chosen: bool,
-    /// A name below it does.
+    /// A descendant meets the selection options.
     has_childinfo: bool,
 }
 
@@ -159,7 +159,7 @@ impl Matcher<'_> {
         self.matches_from(None, name).await
     }
 
-    /// Only patterns that begin with `beginning` count.
+    /// Like `matches`, but uses only the patterns that begin with `beginning`.
     async fn matches_from(&mut self, beginning: Option<&str>, name: &str) -> bool {
         for pattern in self.patterns {
             self.tries += 1;
@@ -179,7 +179,7 @@ pub(super) fn attributes(all: &MailboxList, info: &MailboxInfo) -> Vec<ListAttri
     attributes_of(&all.listing(&info.name))
 }
 
-/// Without `\Subscribed`, which LIST has only on request.
+/// The attributes of a listing, without `\Subscribed`, which LIST returns only on request.
 fn attributes_of(listing: &Listing) -> Vec<ListAttribute> {
     if !listing.exists {
         return vec![ListAttribute::NonExistent];

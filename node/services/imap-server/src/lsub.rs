@@ -40,7 +40,7 @@ async fn matching(all: &MailboxList, pattern: &ListPattern) -> BTreeMap<MailboxN
             yield_now().await;
         }
         if pattern.matches(name.as_str()) {
-            // A subscription outlives its mailbox, which nobody can select then.
+            // A subscription outlives its mailbox, and the name is then not selectable.
             let mailbox = known.get(name.as_str());
             let attributes = mailbox.map_or_else(|| vec![ListAttribute::NoSelect], |info| attributes(all, info));
             shown.insert(name, attributes);

@@ -68,8 +68,8 @@ impl Session {
         })
     }
 
-    /// Sends the entries of a mailbox, or of the server. DEPTH looks among `stored`. Returns the size of the largest value that was
-    /// left out.
+    /// Sends the entries of a mailbox, or of the server. DEPTH is matched against `stored`. Returns the size of the largest
+    /// omitted value.
     pub(super) async fn report_entries(
         &mut self,
         owner: Option<(&MailboxName, MailboxId)>,
@@ -104,7 +104,7 @@ impl Session {
     }
 }
 
-/// The names of a request, and then those of `known` that its DEPTH reaches.
+/// Returns the requested names, followed by those of `known` that are within the request's DEPTH.
 fn wanted<'a>(request: &EntryRequest, known: impl Iterator<Item = &'a EntryName>) -> Vec<EntryName> {
     let named: HashSet<&str> = request.names.iter().map(EntryName::as_str).collect();
     let below = known.filter(|name| {

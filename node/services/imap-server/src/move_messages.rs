@@ -1,5 +1,4 @@
-//! MOVE (RFC 6851): COPYUID first, then the messages go from here, then OK. Each message is in one of the two mailboxes
-//! at every instant.
+//! MOVE (RFC 6851) sends COPYUID, then the expunges, then OK. Each message is in one of the two mailboxes at all times.
 
 use super::progress::ProgressLines;
 use imap_wire::Numbering;

@@ -54,7 +54,7 @@ impl Octets {
         &self.details.summary
     }
 
-    /// Its ids, and when it came into the mailbox.
+    /// The message's object ids and save date.
     pub(super) fn cold_row(&self) -> &ColdRow {
         &self.details.cold
     }

@@ -56,8 +56,8 @@ impl Done {
 }
 
 impl DoneCode {
-    /// The messages that the command has put into the mailbox with this UIDVALIDITY, ascending. No two mailboxes of an account
-    /// have the same.
+    /// Returns the UIDs that the command added to the mailbox with this UIDVALIDITY, ascending. UIDVALIDITY is unique within an
+    /// account.
     pub(super) fn added_to(&self, mailbox: UidValidity) -> &[Uid] {
         match self {
             Self::AppendUid(validity, uids) if *validity == mailbox => uids,
@@ -86,7 +86,7 @@ impl DoneCode {
 }
 
 impl CopyUid {
-    /// Of the entries of one command. `None` when no message was copied.
+    /// Builds it from the log entries of one command. Returns `None` if no message was copied.
     pub(super) fn new(steps: &[Copied]) -> Option<Self> {
         let validity = steps.first()?.uid_validity;
         let source: Vec<_> = steps.iter().flat_map(|step| step.source.iter()).collect();

@@ -15,7 +15,7 @@ impl Session {
                 let storage = self.storage().await?;
                 write_quota(&mut self.channel.out, storage);
             }
-            // The mailbox need not be there (section 4.1.2).
+            // The mailbox need not exist (section 4.1.2).
             QuotaCommand::GetRoot(name) => {
                 let storage = self.storage().await?;
                 write_quota_root(&mut self.channel.out, &name, storage, self.machine.encoding());

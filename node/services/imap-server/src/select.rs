@@ -24,7 +24,7 @@ impl Session {
         Ok(Done::with(DoneCode::ReadOnly, "open for reading"))
     }
 
-    /// Leaves the mailbox that was selected before, also if the next one cannot be opened.
+    /// Closes the selected mailbox before another is opened, even if that one then fails to open.
     pub(super) fn leave_for_next(&mut self) {
         if self.selected.is_some() && (self.is_rev2 || self.tracking != Tracking::Off) {
             response::write_untagged(
@@ -62,7 +62,7 @@ impl Session {
         }
         let validity = Code::UidValidity(view.selected().info.uid_validity);
         response::write_untagged(out, Status::Ok, Some(&validity), "UIDs hold as long as this");
-        // There is none once all UIDs are given.
+        // There is no UIDNEXT once all UIDs have been assigned.
         if let Some(next) = u32::try_from(view.uid_next()).ok().and_then(Uid::new) {
             response::write_untagged(out, Status::Ok, Some(&Code::UidNext(next)), "the next UID");
         }

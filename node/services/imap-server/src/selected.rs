@@ -45,7 +45,7 @@ pub(super) struct Selected {
     pub(super) names_uids: bool,
     /// Messages from this UID on are new for NOTIFY.
     pub(super) unfetched_from: u64,
-    /// The UIDs of `$`. Those that have left the view do not count.
+    /// The UIDs of `$`. Those that are no longer in the view are ignored.
     pub(super) saved: NumberRanges,
     /// For SAVEDATE and WITHIN.
     pub(super) zone: ClusterZone,
@@ -98,8 +98,8 @@ impl UpdateMode {
 }
 
 impl Selected {
-    /// The positions in `view.entries()` of the messages that `set` names. In an empty mailbox `1:*`, which many clients
-    /// send without looking, names nothing.
+    /// The positions in `view.entries()` of the messages in `set`. In an empty mailbox, `1:*`, which many clients send
+    /// unconditionally, matches nothing.
     pub(super) fn positions(&self, numbering: Numbering, set: &SequenceSet) -> Result<Vec<usize>, Failure> {
         let view = &self.view;
         if numbering == Numbering::Sequence && !set.is_within(view.exists()) && !set.needs_no_count() {
@@ -108,7 +108,7 @@ impl Selected {
         Ok(positions_in(view.entries(), numbering, &self.ranges(numbering, set)))
     }
 
-    /// The numbers that `set` names, with `*` put in. `$` names the same messages in either numbering (RFC 5182, section 2.1).
+    /// The numbers in `set`, with `*` resolved. `$` means the same messages in either numbering (RFC 5182, section 2.1).
     pub(super) fn ranges(&self, numbering: Numbering, set: &SequenceSet) -> NumberRanges {
         let Self { view, saved, .. } = self;
         match numbering {
@@ -296,7 +296,7 @@ impl Selected {
             .or_else(Failure::ignore_unless_fatal)
     }
 
-    /// Writes one update as RFC 3501 has it.
+    /// Writes one update in its RFC 3501 form.
     pub(super) fn write(&self, out: &mut BytesMut, update: &Update, uids: bool) {
         match update {
             Update::Expunged(seq) => response::write_expunge(out, *seq),

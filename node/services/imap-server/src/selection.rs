@@ -1,4 +1,4 @@
-//! What a sequence set means in a view (RFC 3501, sections 2.3.1.2, 6.4.8 and 9): positions, ascending.
+//! Resolves a sequence set to ascending positions in a view (RFC 3501, sections 2.3.1.2, 6.4.8 and 9).
 //!
 //! A sequence number that the client cannot have seen is an error. A missing UID is not.
 

@@ -52,7 +52,7 @@ pub(super) struct Session {
     pub(super) channel: Channel,
     pub(super) machine: ImapServer,
     pub(super) context: Arc<ImapContext>,
-    /// Whose session it is, after log-in.
+    /// The authenticated account, after login.
     pub(super) account: Option<Account>,
     /// Boxed, because a session's future stores the session twice.
     pub(super) selected: Option<Box<Selected>>,

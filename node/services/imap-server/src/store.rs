@@ -150,7 +150,7 @@ impl Session {
     }
 }
 
-/// Sends the updates, and then those of `asked` that have none.
+/// Sends the updates, and then the flags of the `requested` messages that have no update.
 async fn report_with_modseqs(
     selected: &Selected,
     channel: &mut Channel,
@@ -166,8 +166,8 @@ async fn report_with_modseqs(
     selected.send_flags_with_modseqs(channel, &positions).await
 }
 
-/// The messages whose flags somebody has changed back since the STORE. The view finds no change in them, but the client of a silent
-/// STORE assumes one (RFC 3501, section 6.4.6).
+/// The messages whose flags another session has reverted since the STORE. The view finds no change in them, but the client of a
+/// silent STORE assumes one (RFC 3501, section 6.4.6).
 fn undone(command: &Store, view: &MailboxView, uids: &[Uid], before: &MessageList) -> Vec<Uid> {
     let is_undone = |uid: &Uid| {
         let (before, after) = (before.get(before.position(*uid)?)?, view.entry(view.seq_of(*uid)?)?);

@@ -9,7 +9,7 @@ use super::selected::UpdateMode;
 #[derive(Default)]
 pub(super) struct Notifying {
     pub(super) wishes: Notify,
-    /// If it is about more than the selected mailbox.
+    /// Present if the subscription covers more than the selected mailbox.
     pub(super) watched: Option<Watched>,
 }
 
@@ -22,7 +22,7 @@ impl Notifying {
         }
     }
 
-    /// Narrows `telling` to the subscribed events.
+    /// Narrows `update_mode` to the subscribed events.
     pub(super) fn narrow(&self, telling: UpdateMode) -> Option<UpdateMode> {
         let flags = self.wishes.selected.as_ref()?.flags;
         Some(UpdateMode { flags, ..telling })

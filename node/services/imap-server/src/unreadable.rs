@@ -1,4 +1,4 @@
-//! A message that cannot be read: the command names it and goes on with the others.
+//! Handles an unreadable message: the command reports it and continues with the others.
 
 use imap_wire::response::{Code, Status, write_untagged};
 use mail_session::channel::{Channel, Gone};

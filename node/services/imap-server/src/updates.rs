@@ -1,6 +1,6 @@
 //! Unsolicited responses: at the end of a command, during IDLE, and at any time after NOTIFY.
 //!
-//! Invariant: updates that could not be read stay pending. The session retries at `retry`, and no other update wakes it before
+//! Invariant: updates that could not be read stay pending. The session retries at `retry_at`, and no other update wakes it before
 //! then.
 
 use std::future::pending;
@@ -58,7 +58,7 @@ impl Session {
         }
     }
 
-    /// Narrows `telling` to the updates of the selected mailbox that the client has asked for.
+    /// Narrows `update_mode` to the updates of the selected mailbox that the client has asked for.
     fn wanted(&self, telling: UpdateMode) -> Option<UpdateMode> {
         match &self.notifying {
             Some(notifying) => notifying.narrow(telling),

@@ -18,7 +18,7 @@ use crate::rows::Pages;
 /// The rows of one message.
 pub(crate) struct Message<'a> {
     pub(crate) hot: &'a HotRow,
-    /// If it was asked for, and is not damaged.
+    /// Present if it was requested and is not damaged.
     pub(crate) structure: Option<&'a Structure>,
 }
 
@@ -27,7 +27,8 @@ impl Message<'_> {
         self.structure?.envelope()
     }
 
-    /// In seconds since 1970. INTERNALDATE stands in for a Date field that is missing or makes no sense (RFC 5256, section 2.2).
+    /// The sent date in seconds since 1970. Falls back to INTERNALDATE if the Date field is missing or invalid (RFC 5256, section
+    /// 2.2).
     pub(crate) fn sent(&self) -> i64 {
         let sent = self.structure.and_then(Structure::sent_date);
         sent.map_or(self.hot.date.utc_seconds, |sent| sent.utc_seconds)
@@ -115,5 +116,5 @@ async fn make(
 /// Runs `work` on the blocking pool, so that it delays no other session.
 pub(crate) async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
     let done = spawn_blocking(work).await;
-    done.map_err(|error| StoreError::Broken(format!("put messages in order: {error}")).into())
+    done.map_err(|error| StoreError::Broken(format!("failed to sort or thread messages: {error}")).into())
 }

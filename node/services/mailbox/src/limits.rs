@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// A page of rows is read as one range when it holds at most so many messages per message that is wanted.
+/// A page of rows is read as one range if it has at most this many messages per requested message.
 pub const ROWS_READ_PER_WANTED: usize = 8;
 /// Fewest messages that a command reads on a miss in the header field cache, so that small gaps share a query.
 pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
@@ -32,7 +32,7 @@ pub const THREAD_STEPS_MAX: usize = 20_000_000;
 pub const LIGHT_MESSAGES_MAX: usize = 1_000;
 /// How long a heavy operation waits for a permit.
 pub const TURN_WITHIN: Duration = Duration::from_mins(5);
-/// How often it checks meanwhile whether it was cancelled.
+/// How often a waiting operation checks whether it was cancelled.
 pub const TURN_CHECKED_EVERY: Duration = Duration::from_secs(1);
 
 const _: () = assert!(TURN_WITHIN.as_secs() < SEARCH_WITHIN.as_secs());

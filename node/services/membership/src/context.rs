@@ -151,7 +151,7 @@ fn clock_ailment(clock: ClockStatus) -> Option<String> {
     if let Some(jumped_ms) = clock.jumped_ms {
         let by = seconds(jumped_ms);
         return Some(format!(
-            "its clock has jumped {by}; nothing expires by that until it is shown to be right"
+            "its clock has jumped {by}; the new time is not used for expiry until it is confirmed"
         ));
     }
     let by = seconds(clock.ahead_ms);

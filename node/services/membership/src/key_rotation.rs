@@ -162,10 +162,10 @@ impl KeyRotator {
                 failure.map(|error| format!("it cannot renew its key, and will retry: {error:#}"))
             }
             KeyStep::Outdated => {
-                self.warn(Some(format!("its key no longer counts: {}", remedy(name, dir))));
+                self.warn(Some(format!("its key is no longer valid: {}", remedy(name, dir))));
                 return Ok(());
             }
-            KeyStep::Exhausted => Some(format!("it cannot renew its key once more: {}", remedy(name, dir))),
+            KeyStep::Exhausted => Some(format!("its key has reached the renewal limit: {}", remedy(name, dir))),
         };
         let (steps, waited) = self.plan_secrets(&secrets, &inventory, since);
         let lacking = steps.iter().find_map(|(.., step)| match step {
@@ -258,7 +258,7 @@ impl KeyRotator {
         self.directory.change(SetNodeKey { node, replaces, key }).await?;
         if replaces.is_some() {
             let text = format!(
-                "node {} has a new key, and its former one no longer counts",
+                "node {} has a new key, and its former one is no longer valid",
                 self.local.name
             );
             self.local

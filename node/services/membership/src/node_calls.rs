@@ -35,15 +35,15 @@ impl NodeCalls {
     /// When the node is unreachable, is not a member of the cluster, or returns an error.
     pub async fn ask<C: Call>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
         let entry = self.machines.now().node(node.name.as_str()).map(|entry| entry.id);
-        let id = entry.context("it is only in the cluster file")?;
+        let id = entry.context("the node is in the cluster file but not in the inventory")?;
         let at = node
             .listeners
             .get(&Listener::Admin)
-            .context("its admin listener is off")?;
+            .context("the node's admin listener is disabled")?;
         let stream = TcpStream::connect((node.host.as_str(), at.port)).await?;
         let stream = self.tls.connect(tls::server_name(id), stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
-        ensure!(self.machines.is_member(chain), "its key no longer counts");
+        ensure!(self.machines.is_member(chain), "the node's key is no longer valid");
         match inspect::call::post(&node.host, stream, call).await? {
             Ok(reply) => Ok(reply),
             Err(failure) => bail!(failure.error),

@@ -43,7 +43,7 @@ pub struct AdmissionLimits {
 }
 
 impl AdmissionLimits {
-    /// For mail clients, as the cluster file says.
+    /// The limits for mail clients, from the cluster file.
     pub fn of(config: &ClusterConfig) -> Self {
         let limits = &config.limits;
         let count = |number: u32| usize::try_from(number).unwrap_or(usize::MAX);
@@ -56,7 +56,7 @@ impl AdmissionLimits {
         }
     }
 
-    /// For administrators.
+    /// The limits for the admin port.
     pub fn admin() -> Self {
         Self::total(ADMIN_CONNECTIONS_MAX).with_client_max(ADMIN_CONNECTIONS_PER_CLIENT_MAX)
     }
@@ -81,7 +81,7 @@ impl AdmissionLimits {
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Set {
     Of(Payer),
-    /// Those of an account from one host.
+    /// The connections of one account from one host.
     AccountAt(AccountId, Payer),
 }
 
@@ -101,12 +101,12 @@ struct Counts {
     /// Indexed by connection number. Numbers increase.
     places: HashMap<u64, ConnectionSlot>,
     next: u64,
-    /// Includes those of displaced connections whose sessions have not ended yet.
+    /// The number of live tickets, including those of displaced connections whose sessions have not ended yet.
     tickets: usize,
     /// Has no empty sets.
     members: HashMap<Set, BTreeSet<u64>>,
     rate: Rate,
-    /// See [`Ticket::vouch`]. The latest host comes first.
+    /// The hosts that have authenticated without an account, most recent first. See [`Ticket::mark_authenticated`].
     vouched: VecDeque<Payer>,
 }
 
@@ -224,7 +224,7 @@ impl Ticket {
             counts.rate.refund(client.payers().skip(usize::from(counts_host)));
         }
         let (here, anywhere) = (Set::AccountAt(account, host), Set::Of(Payer::Account(account)));
-        // An operator who allows one client more may have done so for one account.
+        // If the per-client limit is higher, it also raises the per-account limits.
         let is_full = |set, most: usize| counts.len(set) >= most.max(self.inner.limits.client_max);
         if is_full(here, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX) || is_full(anywhere, ACCOUNT_CONNECTIONS_MAX) {
             return false;
@@ -292,7 +292,7 @@ impl Counts {
         self.places.remove(&number)
     }
 
-    /// Returns whether the set had a member.
+    /// Displaces the oldest connection of the set. Returns whether the set had a member.
     fn displace_oldest(&mut self, set: Set) -> bool {
         let oldest = self.members.get(&set).and_then(BTreeSet::first).copied();
         let Some(place) = oldest.and_then(|number| self.remove(number)) else {

@@ -41,7 +41,7 @@ impl Identity {
         })
     }
 
-    /// From a chain in PEM and a key in PKCS #8.
+    /// Parses a chain in PEM and a key in PKCS #8.
     ///
     /// # Errors
     /// When one cannot be read, or the key is not that of the certificate.
@@ -72,7 +72,7 @@ pub struct ServiceCertificate {
 #[derive(Debug)]
 struct Choice {
     from_files: Identity,
-    /// By name.
+    /// The certificates ordered by ACME, by name.
     ordered: BTreeMap<String, Identity>,
 }
 
@@ -106,7 +106,7 @@ impl ServiceCertificate {
         }))
     }
 
-    /// Reads them again. Blocks.
+    /// Reloads the files. Blocks.
     ///
     /// # Errors
     /// As [`Self::load`].

@@ -195,8 +195,8 @@ impl Connection {
     }
 }
 
-/// The session waits for the rest of a command. A client that uses Nagle's algorithm sends that rest only after our ACK, which
-/// Linux delays by 40 ms.
+/// Sends an ACK at once while the session waits for the rest of a command. A client that uses Nagle's algorithm sends that rest
+/// only after our ACK, which Linux delays by 40 ms.
 fn acknowledge_now(socket: Option<Socket<'_>>) {
     #[cfg(target_os = "linux")]
     if let Some(Socket::Tcp(tcp)) = socket {

@@ -36,7 +36,7 @@ impl Cutter {
     }
 }
 
-/// A stream that a [`Cutter`] can abort.
+/// A stream that a [`StreamAborter`] can abort.
 pub struct Cuttable<S> {
     pub stream: S,
     pub(crate) cutter: Arc<Cutter>,

@@ -70,10 +70,10 @@ pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> any
     let client = spawn_blocking(move || https_client(root.as_deref())).await??;
     let request = Request::get(url).header(USER_AGENT, PRODUCT);
     let response = client.request(request.body(Empty::<Bytes>::new())?).await;
-    let (head, body) = response.context("ask its server")?.into_parts();
-    ensure!(head.status == StatusCode::OK, "its server answers {}", head.status);
+    let (head, body) = response.context("send the request")?.into_parts();
+    ensure!(head.status == StatusCode::OK, "the server responded with {}", head.status);
     let body = Limited::new(body, bytes_max).collect().await;
-    let body = body.map_err(anyhow::Error::from_boxed).context("download it")?;
+    let body = body.map_err(anyhow::Error::from_boxed).context("read the response body")?;
     Ok((head.headers, body.to_bytes()))
 }
 
@@ -96,9 +96,9 @@ pub async fn post_form(
     let response = client
         .request(request.body(Full::new(Bytes::from(pairs.join("&"))))?)
         .await;
-    let (head, body) = response.context("ask its server")?.into_parts();
+    let (head, body) = response.context("send the request")?.into_parts();
     let body = Limited::new(body, bytes_max).collect().await;
-    let body = body.map_err(anyhow::Error::from_boxed).context("read the answer")?;
+    let body = body.map_err(anyhow::Error::from_boxed).context("read the response body")?;
     Ok((head.status, body.to_bytes()))
 }
 

@@ -126,7 +126,7 @@ mod tests {
         text.parse().unwrap()
     }
 
-    /// A header as a balancer writes it, with fields behind the addresses.
+    /// A header as a load balancer writes it, with TLV fields after the addresses.
     fn header_for(client: &str, tlvs: &[Tlv<'_>]) -> Vec<u8> {
         let addresses = ProxiedAddress::stream((address(client), 50_000).into(), {
             let own = if address(client).is_ipv4() {

@@ -19,7 +19,7 @@ pub enum Refused {
     Connection,
     Limit(Reached),
     LogIn,
-    /// With the right password, to an account that is disabled.
+    /// A login with the right password to a disabled account.
     Disabled,
 }
 

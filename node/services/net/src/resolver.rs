@@ -1,7 +1,7 @@
 //! The only DNS resolver of a node. It has no cache and no search list, and does no DNSSEC validation itself.
 //!
 //! Invariants
-//! - A negative response is an [`Answer`]. A failed lookup is a [`NoAnswer`], and never becomes a negative response.
+//! - A negative response is an [`Answer`]. A failed lookup is a [`LookupError`], and never becomes a negative response.
 //! - An answer is secure only if it has the AD bit, and comes from a resolver that the cluster file names or that runs on this
 //!   machine.
 
@@ -65,7 +65,7 @@ pub enum NoAnswer {
 }
 
 impl Resolver {
-    /// Asks `named`, or else the resolvers of the machine. Blocks while it reads the machine's files.
+    /// Creates a resolver that queries `named`, or else the machine's resolvers. Blocks while it reads the machine's files.
     pub fn new(named: &[SocketAddr]) -> Self {
         let hosts_file = Hosts::from_system().unwrap_or_default();
         if !named.is_empty() {
@@ -86,7 +86,7 @@ impl Resolver {
         )
     }
 
-    /// Asks one name server, which is to answer from its own zones.
+    /// Creates a resolver that queries one name server, without recursion.
     pub fn authoritative(server: SocketAddr) -> Self {
         Self::of(&[server], false, false, Hosts::default())
     }

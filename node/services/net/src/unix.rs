@@ -29,7 +29,7 @@ pub struct BoundUnix {
 /// The file of a socket, removed when this is dropped.
 pub struct SocketFile {
     path: PathBuf,
-    /// Device and inode: a file of the same name may be another.
+    /// Device and inode, because another file may later have the same path.
     identity: (u64, u64),
 }
 

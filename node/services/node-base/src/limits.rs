@@ -18,7 +18,7 @@ pub const EVENTS_WAITING_MAX: usize = 1_000;
 pub const EVENTS_RETRY_EVERY: Duration = Duration::from_secs(1);
 /// How long an event waits for further changes of the same administrator.
 pub const EVENTS_SERIES_WITHIN: Duration = Duration::from_secs(2);
-/// How long the state directory may hold up an event.
+/// Timeout for saving the pending events to the state directory.
 pub const EVENTS_SAVED_WITHIN: Duration = Duration::from_secs(1);
 /// How long sessions get to close at shutdown.
 pub const SESSIONS_END_WITHIN: Duration = Duration::from_secs(5);

@@ -2,5 +2,5 @@
 
 use replication::{Replicator, TokioTypes};
 
-/// A node's part in the groups, on the system's clock and network.
+/// The node's replicator, on the system's clock and network.
 pub type NodeReplicator = Replicator<TokioTypes>;

@@ -38,7 +38,7 @@ impl ClusterZone {
         instant_of(time_ms).to_zoned_datetime(self.0.borrow().clone())
     }
 
-    /// The same as a date of IMAP.
+    /// Like [`Self::at`], as an IMAP date.
     pub fn date_of(&self, time_ms: u64) -> InternalDate {
         self.date_at(instant_of(time_ms))
     }

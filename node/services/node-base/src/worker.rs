@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep};
 use crate::events::{EventKind, Journal};
 use crate::limits::{WORKER_FAILING_FOR, WORKER_PAUSE};
 
-/// Work that no client waits for.
+/// A background task that no client waits for.
 pub trait Worker: Send + Sync + 'static {
     /// The name of its status row.
     const NAME: &'static str;
@@ -131,7 +131,7 @@ mod tests {
 
     use super::*;
 
-    /// Panics so many times, and then works for ever.
+    /// Panics this many times, then runs forever.
     struct Clumsy(AtomicU32);
 
     impl Worker for Clumsy {
@@ -144,7 +144,7 @@ mod tests {
         }
     }
 
-    /// Ends while the other one panics.
+    /// Finishes while the other worker panics.
     struct Brief;
 
     impl Worker for Brief {

@@ -29,7 +29,7 @@ pub(super) struct ClaimGuard {
 }
 
 impl Claims {
-    /// A claim that was asked for at `asked_at`.
+    /// Registers a claim that was requested at `asked_at`.
     pub(super) fn hold(&self, name: ClaimName, asked_at: Instant, places: Option<OwnedSemaphorePermit>) -> ClaimGuard {
         let end = watch::Sender::new(asked_at + CLAIM_USED_FOR);
         self.lock().insert(name, end.clone());
@@ -41,7 +41,7 @@ impl Claims {
         }
     }
 
-    /// Those that need a renewal.
+    /// The claims that need a renewal.
     pub(super) fn ending(&self, now: Instant) -> Vec<ClaimName> {
         let claims = self.lock();
         let ending = claims

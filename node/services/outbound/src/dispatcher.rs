@@ -72,7 +72,7 @@ impl<P: OutboundEnv> Worker for Dispatcher<P> {
 }
 
 impl<P: OutboundEnv> Dispatcher<P> {
-    /// Starts a queue runner for each group that has none, and keeps the roster up to date. Runs forever.
+    /// Starts a queue runner for each group that has none, and keeps the sender view up to date. Runs forever.
     async fn start_runners(&self, shifts: &mut JoinSet<()>) {
         let OutboundContext { post, notifier, .. } = &*self.office;
         let roster = loop {

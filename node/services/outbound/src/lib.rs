@@ -3,11 +3,11 @@
 //! | file | job |
 //! |---|---|
 //! | `dispatcher` | the node's worker: it runs a queue runner for each group |
-//! | `shift`, `claims` | the queue runner: claims rows of one group, renews the claims, and settles them |
-//! | `roster`, `fitness` | which node claims what, and from which addresses it may send |
-//! | `errand`, `notice` | the task for one claimed row: its pending DSNs, and the delivery attempt |
+//! | `runner`, `claims` | the queue runner: claims rows of one group, renews the claims, and settles them |
+//! | `sender_view`, `fitness` | which node claims what, and from which addresses it may send |
+//! | `send_task`, `dsn` | the task for one claimed row: its pending DSNs, and the delivery attempt |
 //! | `content` | the bytes of the message, in the form that the next server accepts |
-//! | `post`, `parcel`, `courier` | the SMTP client and the interface to it |
+//! | `env`, `message`, `smtp_client` | the SMTP client and the interface to it |
 //!
 //! Must not know: how mail came in, and how a queue is stored.
 

@@ -35,7 +35,7 @@ enum Kind {
     Relayed,
 }
 
-/// Who gets a notice.
+/// The target of a DSN.
 struct Addressee {
     readers: NoticeRecipients,
     /// As the To field has it; empty for the postmaster.

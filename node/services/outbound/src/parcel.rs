@@ -55,7 +55,7 @@ pub struct Attempt {
     pub status: StatusCode,
     /// One line without control characters, of at most [`smtp_wire::limits::REPLY_KEPT_BYTES_MAX`] bytes.
     pub words: String,
-    /// Whether `words` is the remote server's reply with its code, as in `550 5.1.1 no such user`. Otherwise it is locally
+    /// Whether `text` is the remote server's reply with its code, as in `550 5.1.1 no such user`. Otherwise it is locally
     /// generated.
     pub(crate) is_reply: bool,
     /// The last host that was tried.

@@ -21,7 +21,7 @@ pub struct Verdict {
     pub fate: Disposition,
     /// Whole header lines for this recipient, at most [`FIELDS_BYTES_MAX`].
     pub fields: String,
-    /// The fate, and all that was found for this recipient, in one line. The step that has decided comes first.
+    /// The disposition and all findings for this recipient, in one line. The deciding step comes first.
     pub summary: String,
     /// The account whose own list denies the message, or calls it Junk.
     pub unwanted_by: Option<AccountId>,

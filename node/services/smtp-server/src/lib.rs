@@ -1,5 +1,5 @@
 //! SMTP, LMTP and submission sessions (RFC 5321, RFC 2033, RFC 6409): one task per connection joins the wire machine to
-//! [deliveries](delivery). One file per command; `words` has the replies.
+//! [deliveries](delivery). One file per command; `reply_map` has the replies.
 //!
 //! Invariant: only [`Session::acknowledge`] acknowledges a message, after the groups of its recipients have committed and applied
 //! it (DESIGN P1). An uncertain outcome gets 451 (DESIGN P6).

@@ -1,4 +1,4 @@
-//! The administrator's part of the service page: nodes, shelves, groups, what would be survived, queues, and lists.
+//! The administrator's part of the service page: nodes, shelves, groups, tolerated failures, queues, and lists.
 //!
 //! The link from `holdfast sign-in` carries a pass. The browser stores it as a cookie, which every node accepts.
 //!

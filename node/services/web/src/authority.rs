@@ -24,7 +24,7 @@ pub(super) struct Authority {
 }
 
 impl Authority {
-    /// Blocks.
+    /// Loads the CA certificate. Blocks.
     pub(super) fn load(file: &Path) -> anyhow::Result<Self> {
         let certificate = cluster_config::tls::authority_certificate(file)?;
         let (_, read) = parse_x509_certificate(&certificate).with_context(|| format!("read {}", file.display()))?;

@@ -31,7 +31,7 @@ pub(super) struct Measured {
     time_ms: u64,
     report: Report,
     mailboxes: Mailboxes,
-    /// As the other nodes reach them.
+    /// The state of the filters as the other nodes see it.
     filters: Vec<FilterRow>,
     history: Result<Vec<HistoryItem>, Unavailable>,
 }
@@ -153,7 +153,7 @@ async fn mailboxes(site: &Site) -> Mailboxes {
     }
 }
 
-/// The filters as the other nodes reach them.
+/// The state of the filters as the other nodes see it.
 async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
     if cluster.inbound.iter().all(|inbound| inbound.filters.is_empty()) {
         return Vec::new();

@@ -92,7 +92,7 @@ impl Episodes {
         }
     }
 
-    /// The index of the topic's episode that is ongoing or has just ended.
+    /// The index of the topic's incident that is ongoing or has just ended.
     fn present(&self, topic: Topic, now_ms: u64) -> Option<usize> {
         let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < TROUBLES_JOINED_WITHIN.as_millis();
         let last = self.0.iter().rposition(|episode| episode.topic == topic);

@@ -21,7 +21,7 @@ pub(super) struct Reports {
 }
 
 impl Reports {
-    /// What the nodes of `cluster` say now.
+    /// Returns the current status of `cluster`, from the reports of its nodes.
     pub(super) async fn status(&self, cluster: &ClusterConfig) -> ClusterStatus {
         let answers = join_all(cluster.nodes.iter().map(|node| self.answer(node))).await;
         ClusterStatus::of(answers, cluster.groups)
@@ -29,7 +29,7 @@ impl Reports {
 
     async fn answer(&self, node: &NodeConfig) -> (String, Result<NodeReport, String>) {
         let answer = timeout(REPORT_WITHIN, Box::pin(self.ask(node))).await;
-        let answer = answer.context("time is up").flatten();
+        let answer = answer.context("timed out").flatten();
         let silent = |error: anyhow::Error| format!("it does not answer {}: {}", self.local.name, error.root_cause());
         (node.name.to_string(), answer.map_err(silent))
     }

@@ -108,7 +108,7 @@ impl SshAddress {
             "the address must not contain a password: SSH uses a key",
         )?;
         let port = port.parse().ok().filter(|port| *port > 0);
-        require(port.is_some(), "a port is a number from 1 to 65535")?;
+        require(port.is_some(), "the port must be a number from 1 to 65535")?;
         Self::new(login, port, dir)
     }
 
@@ -126,7 +126,7 @@ impl SshAddress {
         let dir = dir.trim_end_matches('/');
         require(
             !dir.is_empty() && !dir.starts_with('~'),
-            "name a directory of that host",
+            "the address must name a directory on the host",
         )?;
         require(
             !dir.contains(['\'', '\\']),
@@ -161,7 +161,7 @@ impl S3Address {
         let prefix = prefix.trim_matches('/');
         require(
             is_word(bucket) && (prefix.is_empty() || prefix.split('/').all(is_word)),
-            "a bucket and the parts of a prefix have only letters, digits, '.', '-' and '_'; the server is named by --s3-endpoint",
+            "a bucket and the parts of a prefix may contain only letters, digits, '.', '-' and '_'; the server is named by --s3-endpoint",
         )?;
         let (bucket, prefix) = (bucket.to_owned(), prefix.to_owned());
         Ok(Self { bucket, prefix })

@@ -20,7 +20,7 @@ pub struct Credential {
     /// The id of an access key.
     #[n(2)]
     pub s3_key_id: Option<String>,
-    /// Its secret.
+    /// The secret of the access key.
     #[n(3)]
     pub s3_secret: Option<String>,
     /// The token of a temporary access key.

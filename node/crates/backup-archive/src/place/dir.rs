@@ -112,7 +112,7 @@ impl Root {
         let above = folder.parent().unwrap_or(&self.path);
         self.make_folder(above, like)?;
         match DirBuilder::new().mode(0o700).create(folder) {
-            // The node's systemd unit forbids setting the setgid bit, so `adopt` sets the group instead.
+            // The node's systemd unit forbids setting the setgid bit, so `copy_owner_and_mode` sets the group instead.
             Ok(()) => adopt(&File::open(folder)?, like, 0o1777),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(error),

@@ -81,7 +81,7 @@ impl AddAccount {
         Ok(rows::account(rows, id)?.filter(ours).map(|account| (id, account)))
     }
 
-    /// Nobody has used the account yet, so the latest password and quota win.
+    /// Resumes an interrupted creation. The account is still unused, so the latest password and quota win.
     fn resume(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, account: AccountId, record: Account) -> ChangeReply {
         let group = record.group;
         let renewed = Account {

@@ -1,4 +1,4 @@
-//! Announce: a starting node reports which program it runs, and learns the cluster's level.
+//! ReportVersion: a starting node reports which program it runs, and learns the cluster's level.
 
 use mail_model::{Level, LevelMark, NodeId};
 use minicbor::{Decode, Encode};

@@ -188,14 +188,14 @@ mod tests {
             directory.done(step(1, SeatStep::Forget));
         }
         assert_eq!(directory.rows().len(), rows + 2);
-        // It skips ids that forgotten replicas may still run under.
+        // Recovery skips ids that forgotten replicas may still run under.
         directory.done(GoOnFrom { replica: ReplicaId(3) });
         let given_up = directory.topology().given_up();
         let retired = (4..200).filter(|id| given_up.has(ReplicaId(*id)));
         assert!(retired.eq([4].into_iter().chain(10..109)));
     }
 
-    /// Group 3 is forming, with replica 10 as its founder.
+    /// Group 3 is forming, with replica 10 as its bootstrap replica.
     fn forming() -> TestReplica {
         let mut directory = TestReplica::founded().at_level(Level::GROWTH);
         let goal = SeatGoal {

@@ -1,4 +1,4 @@
-//! Found: the bootstrap command of a cluster. Records its members and initializes its id counters.
+//! BootstrapCluster: the first command of a cluster. Records its members and initializes its id counters.
 
 use std::collections::BTreeSet;
 
@@ -98,7 +98,7 @@ pub struct Found {
     #[cbor(n(7), skip_if = "is_first")]
     pub level: LevelMark,
     /// Applies if the cluster starts at [`Level::ACCOUNT_RULES`] or later. The group itself is still at level 0 then. That is
-    /// safe, because older programs reject a founding plan with a policy, and so never apply this entry.
+    /// safe, because older programs reject a bootstrap plan with a policy, and so never apply this entry.
     #[n(8)]
     pub policy: Option<FirstPolicy>,
 }
@@ -164,7 +164,7 @@ impl Found {
         let names = self.nodes.iter().map(|node| &node.name);
         for name in names.chain(self.shelves.iter().map(|shelf| &shelf.name)) {
             if name.is_empty() || name.len() > NAME_BYTES_MAX {
-                return Err(format!("the name {name:?} has not 1 to {NAME_BYTES_MAX} octets"));
+                return Err(format!("the name {name:?} must have 1 to {NAME_BYTES_MAX} octets"));
             }
         }
         if let Some(shelf) = self.shelves.iter().find(|shelf| !nodes.contains(&shelf.node)) {
@@ -218,12 +218,12 @@ impl Found {
         self.write_machines(txn);
     }
 
-    /// The CA, nodes, shelves and replicas.
+    /// Writes the rows of the CA, nodes, shelves and replicas.
     pub(super) fn write_machines(&self, txn: &mut StateTxn<'_>) {
         if let Some(sealed) = self.sealed_authority_key.clone() {
             rows::write(txn, key::AUTHORITY.to_vec(), &AuthorityKey { sealed });
         }
-        // The proposer knows only its own program, so each node announces its level at startup.
+        // The proposer knows only its own program, so each node reports its level at startup.
         for NewNode { id, name } in &self.nodes {
             rows::write(txn, key::node(*id), &Node::new(name.clone()));
         }

@@ -1,5 +1,5 @@
-//! GoOnFrom: an administrator recovers the directory from one replica, after a permanent loss of quorum. In that replica's log,
-//! this command directly follows the entry that makes it the only member, so that no other change comes first.
+//! RecoverFromReplica: an administrator recovers the directory from one replica, after a permanent loss of quorum. In that
+//! replica's log, this command directly follows the entry that makes it the only member, so that no other change comes first.
 
 use mail_model::{AccountId, GroupId, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -42,7 +42,7 @@ impl GoOnFrom {
             next_account: AccountId(skip(cluster.next_account.0)),
             next_group: GroupId(cluster.next_group.0.saturating_add(NUMBERS_SKIPPED)),
             next_replica: ReplicaId(skip(cluster.next_replica.0)),
-            // Later than the last time, whatever the clocks say.
+            // Always later than the previous recovery, even if the clock went back.
             recovered_ms: Some(at.log_time_ms.max(before_ms.saturating_add(1))),
             ..cluster
         };

@@ -12,7 +12,7 @@ use crate::rows;
 /// Records the level in force in a group. Levels only grow, so an older one changes nothing.
 ///
 /// The level may be above the cluster's: a directory that was recovered from an older replica learns the cluster's level from
-/// [`super::Announce`].
+/// [`super::ReportVersion`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GroupAtLevel {
     /// The group.

@@ -291,7 +291,7 @@ pub enum ChangeReply {
         #[n(0)]
         number: u64,
     },
-    /// The node's announcement was recorded, and this is the cluster's level. A program that does not support it must exit.
+    /// The node's version report was recorded, and this is the cluster's level. A program that does not support it must exit.
     #[n(4)]
     AtLevel(#[n(0)] LevelMark),
 }
@@ -523,7 +523,7 @@ into_command!(
     CountListHits
 );
 
-/// The cluster, which every command but the first needs.
+/// Returns the cluster record, or rejects the command if the cluster is not bootstrapped yet.
 fn founded(rows: &dyn Rows) -> Result<Cluster, Refused> {
     rows::cluster(rows)?.ok_or_else(|| Rejection::NotFounded.into())
 }
@@ -581,7 +581,7 @@ fn ensure_policy_text(text: &str) -> Result<(), Refused> {
     Ok(())
 }
 
-/// An account that exists.
+/// Returns the account, or rejects the command if it does not exist.
 fn existing(rows: &dyn Rows, account: AccountId) -> Result<Account, Refused> {
     match rows::account(rows, account)? {
         Some(found) => Ok(found),
@@ -592,7 +592,7 @@ fn existing(rows: &dyn Rows, account: AccountId) -> Result<Account, Refused> {
     }
 }
 
-/// A removed account that can be restored.
+/// Returns the removed account, or rejects the command if it cannot be restored.
 fn restorable(rows: &dyn Rows, account: AccountId) -> Result<RemovedAccount, Refused> {
     match rows::removed(rows, account)? {
         Some(removed) if !removed.is_erased => Ok(removed),
@@ -605,7 +605,7 @@ fn restorable(rows: &dyn Rows, account: AccountId) -> Result<RemovedAccount, Ref
     }
 }
 
-/// Refuses a domain that holds no addresses.
+/// Rejects a domain that is unknown or is a domain alias.
 fn ensure_own_domain(rows: &dyn Rows, domain: &Domain) -> Result<(), Refused> {
     let domain = domain.clone();
     match rows::domain(rows, &domain)?.map(|record| record.kind) {

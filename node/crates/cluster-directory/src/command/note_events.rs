@@ -1,4 +1,4 @@
-//! NoteEvents: appends a node's events to the journal.
+//! AppendEvents: appends a node's events to the journal.
 
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
@@ -26,7 +26,7 @@ impl NoteEvents {
         record::seal(self)
     }
 
-    /// Decodes the output of [`NoteEvents::to_bytes`].
+    /// Decodes the output of [`AppendEvents::to_bytes`].
     ///
     /// # Errors
     /// A description of the decoding error.

@@ -1,4 +1,4 @@
-//! NoteForeignFrom: an account has submitted a From field that it has no right to. Administrators list these notes.
+//! RecordForeignFrom: an account has submitted a From field that it has no right to. Administrators can list these records.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -10,7 +10,7 @@ use crate::record::ForeignFrom;
 use crate::rejection::{Refused, Rejection};
 use crate::{key, rows};
 
-/// Adds a note, if [`Sending::takes_note`](crate::Sending::takes_note) says so.
+/// Adds a record, if [`Sending::should_record`](crate::Sending::should_record) allows it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NoteForeignFrom {
     /// The account that has logged in.

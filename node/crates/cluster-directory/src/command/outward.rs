@@ -133,7 +133,7 @@ mod tests {
         (replica, ann, bob)
     }
 
-    /// Accounts and addresses elsewhere.
+    /// The accounts and remote addresses that `name` resolves to.
     fn reached(replica: &Replica, name: &str) -> Vec<String> {
         let route = match replica.resolve(name) {
             Resolution::Leaves(route) => route,

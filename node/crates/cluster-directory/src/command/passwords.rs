@@ -159,7 +159,7 @@ fn at_level(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Result<Ac
     existing(txn, account)
 }
 
-/// Like [`at_level`], but the account must be active and still have the password of this version.
+/// Like [`load_account`], but the account must be active and still have the password of this version.
 fn proved(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId, version: u64) -> Result<Account, Refused> {
     let record = at_level(txn, at, account)?;
     if record.credential_version != version {

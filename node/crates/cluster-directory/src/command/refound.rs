@@ -1,4 +1,4 @@
-//! Refound: the first command of a directory that a new cluster has restored from a backup.
+//! RebootstrapCluster: the first command of a directory that a new cluster has restored from a backup.
 //!
 //! Invariant: afterwards only events name a node, a shelf or a replica of the former cluster.
 
@@ -67,7 +67,7 @@ impl Refound {
             clear(txn, table)?;
         }
         forming.into_iter().for_each(|group| txn.delete(key::group(group)));
-        // The former cluster may have finished it.
+        // Drop the order in progress: the former cluster may have finished it.
         if let Some(mut orders) = rows::read::<Orders>(txn, key::ORDERS)? {
             (orders.order, orders.steps) = (None, orders.steps + 1);
             rows::write(txn, key::ORDERS.to_vec(), &orders);
@@ -93,7 +93,7 @@ impl Refound {
             return Err("it has the id of the former cluster".to_owned());
         }
         if found.replicas.iter().any(|replica| replica.id < former.next_replica) {
-            return Err("a replica has an id that the former cluster has given".to_owned());
+            return Err("a replica has an id that the former cluster has allocated".to_owned());
         }
         if BTreeSet::from_iter(found.groups.iter().copied()) != *open {
             return Err("its groups are not those of the former cluster".to_owned());

@@ -11,7 +11,7 @@ use crate::key;
 use crate::record::{NameRecord, Orders};
 use crate::rows::{self, Rows};
 
-/// The rows of all names.
+/// The certificate records of all host names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CertifiedNames {
     /// No row is older than this [`Orders::name_changes`].
@@ -20,7 +20,7 @@ pub struct CertifiedNames {
     pub records: BTreeMap<Domain, NameRecord>,
 }
 
-/// A part of [`CertifiedNames`].
+/// One page of [`CertificateRecords`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct NamesPage {
     #[n(0)]

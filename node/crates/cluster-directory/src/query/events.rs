@@ -12,7 +12,7 @@ use crate::rows;
 /// One line of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct JournalEntry {
-    /// Its number, one more than that of the one before.
+    /// Its sequence number, one more than that of the previous entry.
     #[n(0)]
     pub number: u64,
     /// What happened.

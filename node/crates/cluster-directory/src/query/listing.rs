@@ -11,7 +11,7 @@ use crate::record::{
 };
 use crate::rows::{self, Rows};
 
-/// Some rows of a listing.
+/// One page of a listing.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Page<T> {
     /// In ascending order.
@@ -160,7 +160,7 @@ pub(super) fn outwards(rows: &dyn Rows, after: Option<AccountId>) -> Result<Page
     })
 }
 
-/// The rows of `table` that follow the key `after`; at least one, if there is one and one is asked for.
+/// The rows of `table` that follow the key `after`. Returns at least one row if any remains.
 pub(super) fn page<T, S>(
     rows: &dyn Rows,
     table: &[u8],

@@ -41,19 +41,19 @@ use super::rows;
 /// A query, as sent to the replica that answers it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) enum Request {
-    /// Who gets mail for this address?
+    /// Resolves an address to its recipients.
     #[n(0)]
     Resolve(#[n(0)] Address),
-    /// Who gets mail for `postmaster` without a domain (RFC 5321 4.5.1)?
+    /// Resolves `postmaster` without a domain (RFC 5321 4.5.1).
     #[n(1)]
     ResolvePostmaster,
-    /// Who logs in by this name?
+    /// Looks up a login name.
     #[n(2)]
     Login(#[n(0)] String),
-    /// By which addresses may this account send?
+    /// Lists the addresses that this account may send as.
     #[n(3)]
     Identities(#[n(0)] AccountId),
-    /// May this account send by this address?
+    /// Checks whether this account may send as this address.
     #[n(4)]
     MaySendAs {
         #[n(0)]

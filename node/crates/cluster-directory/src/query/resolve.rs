@@ -57,7 +57,7 @@ pub struct Forward {
     /// The local address that leads to it, as in [`Recipient::address`].
     #[n(1)]
     pub by: Address,
-    /// As in [`Recipient::through`].
+    /// As in [`Recipient::forwarders`].
     #[cbor(n(2), skip_if = "Vec::is_empty")]
     pub through: Vec<Forwarder>,
     /// The local part of `to` as an administrator wrote it, if that has capitals.
@@ -211,7 +211,7 @@ pub(super) fn postmaster(rows: &dyn Rows, level: Level) -> Result<Resolution, Sh
     postmaster_as(rows, None, None)
 }
 
-/// Resolves to the policy's postmaster if mail reaches somebody there, else to the first active account.
+/// Resolves to the policy's postmaster if that has recipients, else to the first active account.
 fn postmaster_as(rows: &dyn Rows, address: Option<&Address>, detail: Option<String>) -> Result<Resolution, ShelfError> {
     let mut targets = Vec::new();
     targets.extend(rows::policy(rows)?.postmaster);
@@ -441,9 +441,9 @@ impl Walk {
 
 /// The result of checking a new target of an alias or a forwarding for loops and limits.
 pub(crate) enum Reachability {
-    /// The target does not lead back to it.
+    /// The target does not form a loop.
     Apart,
-    /// The target leads back to it.
+    /// The target leads back to the alias or account.
     LeadsThere,
     /// The expansion would exceed a limit.
     TooFar {
@@ -454,7 +454,7 @@ pub(crate) enum Reachability {
     },
 }
 
-/// Checks whether `from`, a target of the alias or account `namer`, leads back to `namer`.
+/// Checks whether `from`, a target of the alias or account `referrer`, leads back to `referrer`.
 pub(crate) fn reach(rows: &dyn Rows, from: &Target, namer: &Target) -> Result<Reachability, ShelfError> {
     let mut walk = Walk::from(from);
     for (_, depth) in &mut walk.ahead {

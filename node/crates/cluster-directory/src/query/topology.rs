@@ -92,7 +92,7 @@ pub struct Topology {
     /// How often nodes, shelves, addresses and labels have changed, if ever.
     #[n(10)]
     pub machine_changes: Option<u64>,
-    /// Who holds the floating addresses, if a node ever did.
+    /// The current term of the floating addresses, if any node has ever held them.
     #[n(11)]
     pub turn: Option<Turn>,
 }

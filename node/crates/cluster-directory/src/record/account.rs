@@ -63,7 +63,7 @@ pub struct AppPassword {
     /// Log time of its creation, in milliseconds since 1970.
     #[n(3)]
     pub made_ms: u64,
-    /// Log time of the last log-in that a node has noted, in milliseconds since 1970.
+    /// Log time of the last login that a node has recorded, in milliseconds since 1970.
     #[n(4)]
     pub used_ms: Option<u64>,
 }

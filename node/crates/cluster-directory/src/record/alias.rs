@@ -62,7 +62,7 @@ impl fmt::Display for Target {
     }
 }
 
-/// An alias: one address to many targets, all of which exist or are elsewhere.
+/// An alias: maps one address to many targets, each of which exists locally or is remote.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct Alias {
     /// Its targets, each once, in the order in which they were added; never empty.

@@ -63,7 +63,7 @@ pub struct Order {
     /// The challenges that the CA will validate.
     #[n(4)]
     pub challenges: Vec<Challenge>,
-    /// The nodes that answer these challenges.
+    /// The nodes that serve these challenges.
     #[n(5)]
     pub holders: BTreeSet<NodeId>,
 }

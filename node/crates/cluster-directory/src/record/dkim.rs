@@ -60,13 +60,13 @@ pub struct DkimDomain {
     /// The number of the pair whose key signs. A pair that was revoked signs nothing.
     #[n(0)]
     pub pairs: [Option<u64>; 2],
-    /// Why a key of the newest pair does not sign.
+    /// Why a key of the newest pair is not used for this domain.
     #[n(1)]
     pub lack: Option<String>,
 }
 
 impl DkimPair {
-    /// The time from which no mail needs its records. `None` while a domain signs with it.
+    /// The time from which no mail needs the pair's DNS records. `None` while a domain signs with it.
     #[must_use]
     pub fn free_ms(&self) -> Option<u64> {
         let kept_until = |left_ms: u64| left_ms.saturating_add(DKIM_KEPT_MS);

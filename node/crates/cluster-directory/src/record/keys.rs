@@ -49,7 +49,7 @@ pub struct SealedSecret {
     /// The content, once for each node, in the order of their ids.
     #[n(2)]
     pub envelopes: Vec<Envelope>,
-    /// The content, sealed to the key of the CA, which the recovery key opens. Empty for a secret that nobody is to recover.
+    /// The content, sealed to the key of the CA, which the recovery key decrypts. Empty if the secret must not be recoverable.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub for_recovery: Vec<u8>,
 }

@@ -29,13 +29,13 @@ pub struct RuleName {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
 pub enum RuleEffect {
-    /// It does not count as spam.
+    /// The message is not treated as spam.
     #[n(0)]
     Allow,
-    /// It goes to Junk.
+    /// The message is delivered to Junk.
     #[n(1)]
     Junk,
-    /// It is refused.
+    /// The message is rejected.
     #[n(2)]
     Deny,
 }
@@ -66,7 +66,7 @@ pub struct ListRule {
     /// When its effect was set, in milliseconds of log time.
     #[n(1)]
     pub made_ms: u64,
-    /// Messages that it has decided since then, as far as the nodes have reported them.
+    /// Messages whose verdict this rule has decided since then, as far as the nodes have reported them.
     #[n(2)]
     pub hits: u64,
     /// When the last of them was reported, in milliseconds of log time.

@@ -62,7 +62,7 @@ pub(super) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
     bytes
 }
 
-/// Decodes the output of [`seal`].
+/// Decodes the output of [`encode`].
 ///
 /// # Errors
 /// A description of the decoding error.

@@ -20,7 +20,7 @@ pub struct Policy {
     /// The IANA name of the zone in which new mail is dated; `None` is UTC. Only front nodes look the name up.
     #[n(4)]
     pub time_zone: Option<String>,
-    /// Whether submission refuses a From field that the account may not send as. Otherwise it only notes the field.
+    /// Whether submission rejects a From field that the account may not send as. Otherwise it only records the field.
     #[cbor(n(5), skip_if = "std::ops::Not::not")]
     pub refuses_foreign_from: bool,
     /// Networks, as text, from which every account may send as anybody.

@@ -17,7 +17,7 @@ pub struct Public {
     pub ports: BTreeMap<u16, u16>,
 }
 
-/// One node's tenure as holder of the floating addresses. The default is the state before the first turn.
+/// One node's term as holder of the floating addresses. The default is the state before the first term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Turn {
     /// Grows by one with each change.
@@ -26,7 +26,7 @@ pub struct Turn {
     /// `None` while any node may take them.
     #[n(1)]
     pub holder: Option<NodeId>,
-    /// The holder of an earlier turn may still have had them when this turn began.
+    /// The holder of an earlier term may still have had the addresses when this term began.
     #[n(2)]
     pub may_overlap: bool,
 }

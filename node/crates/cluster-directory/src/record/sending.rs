@@ -38,31 +38,31 @@ pub struct ForeignFrom {
     /// The IP address of the client.
     #[n(1)]
     pub peer: String,
-    /// Log time of the note, in milliseconds since 1970.
+    /// Log time of the record, in milliseconds since 1970.
     #[n(2)]
     pub noted_ms: u64,
 }
 
-/// The send-as rights of one account, and the notes about its foreign From fields.
+/// The send-as rights of one account, and the records of its foreign From fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Sending {
     /// The rights, in the order in which they were given.
     #[n(0)]
     pub rights: Vec<SendAs>,
-    /// The notes, the oldest first; one for each address.
+    /// The records, oldest first; one for each address.
     #[n(1)]
     pub foreign: Vec<ForeignFrom>,
 }
 
 impl Sending {
-    /// Whether a note about `from` would be stored. No note is replaced on its first day, so one account causes few writes.
+    /// Whether a record of `from` would be stored. No record is replaced on its first day, so one account causes few writes.
     #[must_use]
     pub fn takes_note(&self, from: &str, now_ms: u64) -> bool {
         self.replaced_by(from)
             .is_none_or(|at| now_ms.saturating_sub(self.foreign[at].noted_ms) >= FOREIGN_FROM_RENEWED_MS)
     }
 
-    /// The position of the note that a new note about `from` would replace.
+    /// The index of the record that a new record of `from` would replace.
     pub(crate) fn replaced_by(&self, from: &str) -> Option<usize> {
         let same = self.foreign.iter().position(|note| note.from == from);
         same.or((self.foreign.len() >= FOREIGN_FROMS_MAX).then_some(0))

@@ -59,7 +59,7 @@ impl Cluster {
 /// The signing key of the cluster's CA, sealed under the recovery key, which the cluster does not have (DESIGN D22).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct AuthorityKey {
-    /// Copied from the founding plan.
+    /// Copied from the bootstrap plan.
     #[n(0)]
     pub(crate) sealed: String,
 }
@@ -70,8 +70,8 @@ pub struct Node {
     /// Its name in the cluster file.
     #[n(0)]
     pub name: String,
-    /// The highest level that its program supports, as announced at the node's last start. `None` until it has announced one,
-    /// which release 66f3db8 never does.
+    /// The highest level that its program supports, as reported at the node's last start. `None` until it has reported one, which
+    /// release 66f3db8 never does.
     #[n(1)]
     pub knows: Option<Level>,
     /// The release that it ran then, such as `0.1.0`.

@@ -4,7 +4,7 @@
 //! - Nothing is guessed: a node that does not answer counts as down, with all its replicas. A group that no node reports has no
 //!   leader.
 //! - A group has a leader only while it accepts changes: a leader without a majority does not count.
-//! - The replicas of an isolated node count as down. A node is isolated if it answers, but most other nodes cannot hear it.
+//! - The replicas of an isolated node count as down. A node is isolated if it answers, but most other nodes cannot reach it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,7 +25,7 @@ use crate::survival::{Survival, Voter};
 pub enum NodeState {
     /// It answers.
     Up,
-    /// It answers, but most of the other answering nodes cannot hear it.
+    /// It answers, but most of the other answering nodes cannot reach it.
     Isolated,
     /// It does not answer.
     Down,
@@ -240,7 +240,7 @@ impl ClusterStatus {
             && !self.groups.iter().any(GroupStatus::lacks_copies)
     }
 
-    /// Whether it is in order, and certificates, sending, screening and the backup need no attention.
+    /// Whether the cluster is healthy, and certificates, sending, screening and the backup need no attention.
     #[must_use]
     pub fn is_well(&self) -> bool {
         let is_screened = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
@@ -252,8 +252,8 @@ impl ClusterStatus {
             && self.backup.is_empty()
     }
 
-    /// Whether a node can stop now without interrupting service: the cluster is in order, and every group keeps its majority. If
-    /// no group has a second replica, being in order is enough.
+    /// Whether a node can stop now without interrupting service: the cluster is healthy, and every group keeps its majority. If
+    /// no group has a second replica, being healthy is enough.
     #[must_use]
     pub fn can_spare(&self, node: &str) -> bool {
         let voters = |group: &GroupStatus| group.replicas.iter().filter(|replica| replica.votes.any()).count();
@@ -370,7 +370,7 @@ fn weaknesses<'a>(
     by_node.into_iter().map(weakness).collect()
 }
 
-/// Nodes that most other answering nodes cannot hear, each with the nodes that cannot hear it.
+/// Returns the nodes that most other answering nodes cannot reach, each with the nodes that cannot reach it.
 fn isolated(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
     let of = |node: &NodeReport| {
         let deaf = reports

@@ -4,7 +4,7 @@ use cluster_config::admin::{LevelRow, SeatGoalRow, SeatsReport};
 
 use super::*;
 
-/// Two replicas say who the three members are; `leads` is the one that leads, in that term.
+/// Builds the report of a node with one replica of a three-member group. `leads` says whether that replica leads in `term`.
 fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) -> NodeReport {
     let member = |replica: u64, node: &str| MemberRow {
         replica,
@@ -146,7 +146,7 @@ fn a_group_that_changes_its_members_needs_the_old_and_the_new_voters() {
         joins.survives_now,
         "the loss of one node of n3 (not n1, n2), or of one shelf of n3/a (not n1/a, n2/a)"
     );
-    // Two of the new ones run, and one of the old ones.
+    // Two of the new voters are running, but only one of the old voters.
     let stuck = of([stays, (false, true), stays], false);
     assert!(!stuck.is_led());
     assert_eq!(stuck.survives_now, "nothing; without a majority already: group 0");

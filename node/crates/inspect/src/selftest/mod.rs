@@ -31,7 +31,7 @@ pub use self::report::{Cell, Check, Report, Row, State, Verdict};
 pub struct Selftest {
     /// Trusts the CAs of this machine.
     public: TlsConnector,
-    /// Trusts the CA of the cluster, too.
+    /// Also trusts the cluster's CA.
     with_own: TlsConnector,
 }
 

@@ -20,7 +20,7 @@ const OWN_HEADER: &[u8] = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
 /// A user-facing explanation of a failure.
 type Reason = &'static str;
 
-const BROKEN: Reason = "the connection breaks off";
+const BROKEN: Reason = "the connection was lost";
 
 /// The commands and expected replies of one mail protocol. Each exchange is a command and the prefix of its reply.
 struct Dialect {
@@ -107,7 +107,7 @@ async fn connect(port: &Port) -> Result<TcpStream, Reason> {
     }
 }
 
-/// Appends the state of each mode to `seen`, in order.
+/// Appends the state of each mode to `results`, in order.
 async fn talk(
     mut stream: TcpStream,
     port: &Port,
@@ -173,7 +173,7 @@ async fn browse(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result<St
     let head = Lines::new(stream).exchange((&request, "HTTP/1.1 "), is_last).await?;
     match head.to_lowercase().contains("\nlocation: https://") {
         true => Ok(State::Redirects),
-        false => Err("the server does not lead to HTTPS"),
+        false => Err("the server does not redirect to HTTPS"),
     }
 }
 
@@ -235,7 +235,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
 
     async fn be_greeted(&mut self, dialect: &Dialect) -> Result<(), Reason> {
         let greeted = self.exchange(("", dialect.greeting), |_| true).await;
-        greeted.map(drop).map_err(|_| "the server turns clients away")
+        greeted.map(drop).map_err(|_| "the server rejects clients")
     }
 
     async fn offers_password(&mut self, dialect: &Dialect) -> Result<bool, Reason> {
@@ -258,7 +258,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
                 return Err(BROKEN);
             }
             if !answer.starts_with(expected) {
-                return Err("the server gives a wrong answer");
+                return Err("the server sent an unexpected reply");
             }
             if is_last(&answer[start..]) {
                 return Ok(answer);

@@ -75,7 +75,7 @@ pub struct Cell {
     pub ports: String,
     /// The worst state at any node.
     pub state: State,
-    /// That state in words, with the nodes that have it unless all do.
+    /// A label for that state, with the nodes that have it unless all do.
     pub words: String,
 }
 

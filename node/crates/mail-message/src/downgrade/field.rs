@@ -21,7 +21,7 @@ use crate::part::{EnvelopeAddress, RawText};
 /// A placeholder address that cannot exist (RFC 6858 2.1).
 const INVALID: &str = "<invalid@internationalized-address.invalid>";
 
-/// [`in_ascii`] for outbound mail. Also leaves a field unchanged if it would lose an address or grow too much.
+/// [`to_ascii`] for outbound mail. Also leaves a field unchanged if it would lose an address or grow too much.
 pub(crate) fn in_ascii_for_sending(field: &[u8]) -> Option<Vec<u8>> {
     let bytes_max = EDITS_BYTES_MAX.min(FIELD_GROWTH_MAX * field.len());
     in_ascii(field)

@@ -48,7 +48,7 @@ impl Default for Downgrader {
 }
 
 impl Downgrader {
-    /// Bytes of memory that it holds.
+    /// Returns the memory in use, in bytes.
     #[must_use]
     pub fn state_bytes(&self) -> usize {
         self.reader.state_bytes() + self.field.len() + (EDITS_BYTES_MAX - self.room)

@@ -37,7 +37,7 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 pub struct Additions {
     /// The submission time.
     pub date: InternalDate,
-    /// With angle brackets.
+    /// The Message-ID, with angle brackets.
     pub message_id: String,
     /// The envelope sender, if there is one.
     pub from: Option<String>,
@@ -99,26 +99,27 @@ pub struct Completion {
 }
 
 impl Completion {
-    /// For a submitted message.
+    /// Creates a rewriter for a submitted message.
     #[must_use]
     pub fn new(additions: Additions) -> Self {
         Self::with(Goal::Submission, Some(additions))
     }
 
-    /// For a submitted message that will be signed. A header line that cannot be folded is broken, as the next server would do.
+    /// Creates a rewriter for a submitted message that will be signed. A header line that cannot be folded is broken, as the next
+    /// server would do.
     #[must_use]
     pub fn for_signing(additions: Additions) -> Self {
         Self::with(Goal::Signing, Some(additions))
     }
 
-    /// For a message from another sender. Only its long lines change.
+    /// Creates a rewriter for a message from another sender. Only its long lines change.
     #[must_use]
     pub fn for_short_lines() -> Self {
         Self::with(Goal::ShortLines, None)
     }
 
-    /// For a server without 8BITMIME. Bytes above 127 stay only where no encoding is possible, such as in a header field that is
-    /// not UTF-8.
+    /// Creates a rewriter for a server without 8BITMIME. Bytes above 127 stay only where no encoding is possible, such as in a
+    /// header field that is not UTF-8.
     #[must_use]
     pub fn for_seven_bits() -> Self {
         Self::with(Goal::SevenBit, None)

@@ -74,7 +74,7 @@ impl Recoder {
 
     fn quote(&mut self, text: &[u8], out: &mut Vec<u8>) {
         for (at, &byte) in text.iter().enumerate() {
-            // Readers drop a blank at the end of a line.
+            // Decoders drop a space at the end of a line.
             let is_inner_blank = byte == b' ' && at + 1 < text.len();
             if is_inner_blank || byte.is_ascii_graphic() && byte != b'=' {
                 self.put_quoted(byte, out);
@@ -154,13 +154,13 @@ pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
     }
 }
 
-/// Writes a header, and breaks the lines that are too long wherever they reach the limit. Each break adds a blank to the value.
+/// Writes a header, and breaks overlong lines wherever they reach the limit. Each break adds a space to the value.
 pub(super) fn append_broken(header: &[u8], out: &mut Vec<u8>) {
     for mut line in lines(header) {
         let mut indent = 0;
         while line.len() + indent > WRITTEN_LINE_BYTES_MAX + 2 {
             let room = WRITTEN_LINE_BYTES_MAX - indent;
-            // Not within a character of UTF-8.
+            // Do not split a UTF-8 character.
             let cut = (room - 3..=room).rfind(|at| line[*at] & 0xc0 != 0x80).unwrap_or(room);
             out.extend_from_slice(&line[..cut]);
             out.extend_from_slice(b"\r\n ");

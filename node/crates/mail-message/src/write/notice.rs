@@ -48,7 +48,7 @@ pub struct ReportedRecipient<'a> {
     pub status: StatusCode,
     /// The reason: a local explanation that completes a sentence, or the remote server's reply with its code. May be empty.
     pub words: &'a str,
-    /// Whether `words` is a reply from the remote server.
+    /// Whether `reason` is a reply from the remote server.
     pub is_reply: bool,
     /// The name of the server that was tried last.
     pub remote: Option<&'a str>,
@@ -95,8 +95,8 @@ impl Notice<'_> {
         self.action == NoticeAction::Failed && self.dsn.returned == Some(Returned::Full)
     }
 
-    /// Builds the complete DSN. `beginning` holds the first [`Self::wanted_bytes`] of the original message, or all of it if it is
-    /// shorter. It is empty if the message cannot be read.
+    /// Builds the complete DSN. `beginning` holds the first [`Self::original_bytes_needed`] bytes of the original message, or all
+    /// of it if it is shorter. It is empty if the message cannot be read.
     #[must_use]
     pub fn message(&self, beginning: &[u8]) -> Vec<u8> {
         let returns_all = self.may_return_all() && self.can_enclose(beginning);

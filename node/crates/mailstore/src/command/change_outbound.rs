@@ -19,7 +19,7 @@ pub struct ChangeOutbound {
     /// The action.
     #[n(0)]
     pub change: OutboundChange,
-    /// The rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
+    /// The ids of the rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(1)]
     pub names: Vec<OutboundName>,
 }

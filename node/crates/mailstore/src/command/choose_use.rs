@@ -1,4 +1,4 @@
-//! ChooseUse and CreateWithUses: the user assigns a special use to a mailbox (RFC 6154). The last assignment wins. It survives
+//! AssignSpecialUse and CreateWithUses: the user assigns a special use to a mailbox (RFC 6154). The last assignment wins. It survives
 //! renames and ends when the mailbox is deleted.
 
 use std::collections::BTreeSet;

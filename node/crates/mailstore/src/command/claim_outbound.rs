@@ -12,7 +12,7 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Work};
 use crate::state::OutboundWork;
 
-/// Claims the rows of one lane that are due, the earliest first.
+/// Claims the rows of one sub-queue that are due, the earliest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ClaimOutbound {
     /// The claiming node.
@@ -21,7 +21,7 @@ pub struct ClaimOutbound {
     /// The sub-queue to claim from.
     #[n(1)]
     pub lane: Lane,
-    /// Failover: the lane is assigned to another node, which is not serving it.
+    /// Failover: the sub-queue is assigned to another node, which is not serving it.
     #[n(2)]
     pub stands_in: bool,
     /// The most recipients that the rows may have together; at most [`OUTBOUND_ROWS_PER_COMMAND`].

@@ -111,7 +111,7 @@ fn close_queued(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), 
     Ok(())
 }
 
-/// The client knows that the message is queued. An identical message that it sent later stays open.
+/// Ends duplicate detection for a remote recipient. An identical message that the client sent later stays open.
 fn close_taken(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
     let row: Option<TakenRow> = work.row("taken row", &key::taken(closed.key))?;
     if let Some(row) = row.filter(|row| row.received_ms <= closed.heard_ms) {

@@ -1,8 +1,8 @@
 //! Deliver: stores one message for one or more accounts of the group, in INBOX or Junk. The recipients share the body. Each has
 //! its own prefix and its own outcome.
 //!
-//! This one message may exceed a recipient's quota (DESIGN M13). The detail of `user+detail` is part of the envelope only:
-//! without rules, mail goes to INBOX, where its owner looks.
+//! This one message may exceed a recipient's quota (DESIGN M13). The detail of `user+detail` is part of the envelope only: it
+//! does not select a mailbox, so without rules the mail goes to INBOX.
 //!
 //! A client that missed our reply may send the message again. The retry gets the result of the first delivery, and the message is
 //! stored once (DESIGN M14). A delivery stays open for this duplicate detection until its client is known to have received the
@@ -108,7 +108,7 @@ pub struct Delivered {
 /// The outcome for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum RecipientOutcome {
-    /// It is in the mailbox.
+    /// The message is stored in the mailbox.
     #[n(0)]
     Stored {
         /// The mailbox.

@@ -1,4 +1,4 @@
-//! DropDeleted: purges the oldest mail that a group retains for undelete, across all accounts (DESIGN M15). The group's leader
+//! PurgeDeleted: purges the oldest mail that a group retains for undelete, across all accounts (DESIGN M15). The group's leader
 //! proposes it when the retention period ends, and when voters run low on space. It removes a bounded number of rows.
 
 use mail_model::Level;
@@ -21,16 +21,16 @@ pub struct DropDeleted {
     pub enough_bytes: Option<u64>,
 }
 
-/// What was dropped.
+/// The result of a purge.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Dropped {
-    /// Messages.
+    /// The number of purged messages.
     #[n(0)]
     pub messages: u64,
     /// Bytes of those whose bodies nothing else refers to.
     #[n(1)]
     pub freed_bytes: u64,
-    /// Another entry may find more to do.
+    /// Another entry may find more to purge.
     #[n(2)]
     pub more: bool,
 }

@@ -1,4 +1,4 @@
-//! GoOn: forced recovery after permanent loss of quorum. The group continues from one replica, which may lack the last
+//! ResumeAfterRecovery: forced recovery after permanent loss of quorum. The group continues from one replica, which may lack the last
 //! acknowledged entries. This is the first command that it then applies, before any message arrives.
 //!
 //! Clients may have cached UIDs, modseqs and mailboxes that are now lost. All counters jump far ahead, so that none of these

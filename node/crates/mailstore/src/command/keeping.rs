@@ -1,4 +1,4 @@
-//! Keeping: EXPUNGE, QUIT or DELETE that retains the deleted mail for undelete (DESIGN M15). The front node knows the policy, and
+//! Retaining: EXPUNGE, QUIT or DELETE that retains the deleted mail for undelete (DESIGN M15). The front node knows the policy, and
 //! chooses between this and the plain command.
 
 use mail_model::Level;
@@ -18,7 +18,7 @@ pub(super) type DeleteMailboxKeeping = Keeping<DeleteMailbox>;
 
 /// A command that deletes mail.
 pub(crate) trait Deleting: GroupCommand {
-    /// Changes the state.
+    /// Applies the deletion. `fate` determines whether the mail is retained for undelete.
     fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<Self::Reply, Failure>;
 }
 

@@ -150,7 +150,7 @@ impl Enqueue {
     }
 }
 
-/// One queued delivery.
+/// Identifies one queued delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub struct QueueName {
     /// The key for duplicate detection.

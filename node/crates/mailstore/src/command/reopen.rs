@@ -1,6 +1,6 @@
 //! Reopen: the first command of a group that a new cluster has restored from a backup. See `docs/developer/backup.md`.
 //!
-//! The former cluster may have kept running after the backup. So the counters jump ahead, as with [`super::GoOn`]. Outbound mail
+//! The former cluster may have kept running after the backup. So the counters jump ahead, as with [`super::ResumeAfterRecovery`]. Outbound mail
 //! is held for an administrator, because it may already have been sent.
 
 use bytes::Bytes;

@@ -1,4 +1,4 @@
-//! KeepUndeliverable and RemoveUndeliverable: forwarded mail that no recipient received is retained after its outbound row is
+//! RetainUndeliverable and RemoveUndeliverable: forwarded mail that no recipient received is retained after its outbound row is
 //! gone, until an administrator or the policy removes it. Both commands are safe to retry.
 
 use mail_model::Level;

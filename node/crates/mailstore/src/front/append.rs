@@ -41,7 +41,7 @@ impl NewMessage {
     }
 }
 
-/// An APPEND in progress. No message is added before [`Appending::finish`]. [`Appending::abort`] frees the uploads; otherwise a
+/// An APPEND in progress. No message is added before [`PendingAppend::finish`]. [`PendingAppend::abort`] frees the uploads; otherwise a
 /// sweep does after an hour.
 pub struct Appending {
     account: Account,
@@ -102,7 +102,7 @@ impl Appending {
     }
 
     /// Adds a message that is not the last. Waits while too much data is in flight. Not cancel safe. After an error, call only
-    /// [`Appending::abort`].
+    /// [`PendingAppend::abort`].
     ///
     /// # Errors
     /// `Limit(Messages)` when one command cannot carry so much; else why an upload failed.
@@ -162,11 +162,11 @@ impl Appending {
         self.finish_as(last, |command| command).await
     }
 
-    /// Like [`Appending::finish`], for a session with `view`. If the view shows the target mailbox, the messages become recent in
+    /// Like [`PendingAppend::finish`], for a session with `view`. If the view shows the target mailbox, the messages become recent in
     /// it at once.
     ///
     /// # Errors
-    /// See [`Appending::finish`].
+    /// See [`PendingAppend::finish`].
     pub async fn finish_in(self, view: &mut MailboxView, last: NewMessage) -> Result<Appended, StoreError> {
         let level = self.account.store().client().level(self.account.group());
         if (view.mailbox(), view.claiming()) != (self.mailbox, Some(SelectMode::ReadWrite))

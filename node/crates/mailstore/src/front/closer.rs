@@ -38,7 +38,7 @@ pub(super) struct Closing {
 #[derive(Default)]
 struct All {
     groups: BTreeMap<GroupId, Waiting>,
-    /// How often each name occurs in `groups`. A fast path: almost no delivery matches a pending one.
+    /// How often each recipient key occurs in `groups`. A fast path: almost no delivery matches a pending one.
     names: HashMap<Name, u32>,
 }
 
@@ -68,7 +68,7 @@ impl All {
         }
     }
 
-    /// See [`Closing::holds`].
+    /// Whether `group` has a pending close that matches one of `to`.
     fn holds(&self, group: GroupId, to: &[Name]) -> bool {
         let is_of = |closed: &ClosedDelivery| to.contains(&name(closed));
         to.iter().any(|name| self.names.contains_key(name))
@@ -161,13 +161,13 @@ impl OpenDeliveries {
         Self { store, deliveries }
     }
 
-    /// One to be closed in `group`.
+    /// Adds a delivery that is to be closed in `group`.
     pub(super) fn add(&mut self, group: GroupId, closed: ClosedDelivery) {
         self.deliveries.push((group, closed));
     }
 
-    /// Leaves the deliveries to other accounts open permanently: the client got a failure reply for them, and will send the
-    /// message again.
+    /// Retains only the deliveries to accounts for which `was_accepted` holds, and those to remote recipients. The others stay
+    /// open permanently: the client got a failure reply for them, and will send the message again.
     pub fn retain(&mut self, is_told: impl Fn(AccountId) -> bool) {
         self.deliveries
             .retain(|(_, closed)| closed.reach == Reach::Elsewhere || is_told(closed.account));

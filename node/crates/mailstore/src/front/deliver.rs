@@ -119,7 +119,7 @@ fn key_of(look: &blake3::Hasher, account: AccountId) -> DeliveryKey {
 
 /// The results of a transaction.
 pub struct Deliveries {
-    /// One answer per recipient, in their order.
+    /// One result per recipient, in their order.
     pub answers: Vec<Result<Accepted, StoreError>>,
     /// One answer for all recipients at other sites, if any. `OverQuota` means that the originator has too much mail on hold.
     pub outgoing: Option<Result<Enqueued, StoreError>>,
@@ -127,7 +127,7 @@ pub struct Deliveries {
     pub open: OpenDeliveries,
 }
 
-/// A recipient with the key of the delivery, if there can be a repetition.
+/// A recipient with its delivery key, which is set if the client can retry.
 pub(super) struct Keyed<'r> {
     pub(super) to: &'r DeliverRecipient,
     pub(super) key: Option<DeliveryKey>,
@@ -186,7 +186,7 @@ impl Mailstore {
         };
         let answers: BTreeMap<_, _> = attempts.into_iter().flat_map(of_attempt).collect();
         let answer = |to: &DeliverRecipient| {
-            let unknown = || Err(StoreError::Broken("a recipient has no answer".to_owned()));
+            let unknown = || Err(StoreError::Broken("missing delivery result for a recipient".to_owned()));
             answers.get(&to.account).cloned().unwrap_or_else(unknown)
         };
         let answers = recipients.iter().map(answer).collect();

@@ -270,7 +270,7 @@ impl Mailstore {
         Ok(report)
     }
 
-    /// Asks a replica that has applied `at_least`.
+    /// Queries a replica that has applied `at_least`.
     async fn ask<Q: GroupQuery>(
         &self,
         group: GroupId,

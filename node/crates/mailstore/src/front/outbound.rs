@@ -110,7 +110,7 @@ impl OutboundQueue {
         Ok(())
     }
 
-    /// Depth, age and lanes, as the nearest replica has them. It reads one row.
+    /// Returns the queue's depth, age and sub-queues from the nearest replica. Reads one row.
     ///
     /// # Errors
     /// See [`StoreError`].

@@ -87,7 +87,7 @@ impl Mailstore {
         // With one reply for all recipients, the client gets a failure. It may never retry, or may send a different message.
         if delivery.may_queue && !all_have_it {
             return Err(StoreError::Unavailable(
-                "recipients here have to get it first".to_owned(),
+                "not queued for remote recipients because a local delivery failed".to_owned(),
             ));
         }
         // A copy that is queued for a mailbox may never arrive.

@@ -267,7 +267,7 @@ pub struct OwnMessage<'m> {
     pub key: DeliveryKey,
 }
 
-/// An account that gets such a message.
+/// An account that receives a generated message.
 pub struct OwnRecipient {
     /// The account.
     pub account: AccountId,
@@ -395,7 +395,7 @@ impl Mailstore {
             recipients: &[recipient],
         };
         let answer = self.deliver_from_queue(to.group, &body, &from).await?.pop();
-        answer.unwrap_or_else(|| Err(StoreError::Broken("a recipient has no answer".to_owned())))
+        answer.unwrap_or_else(|| Err(StoreError::Broken("missing delivery result for a recipient".to_owned())))
     }
 
     /// Delivers to at most [`RECIPIENTS_PER_COMMAND`] accounts of `group`. Returns a result for each, in order.

@@ -9,7 +9,7 @@
 //! | below the floor | every message: a recovered group has lost flags, too | every UID that was assigned and no longer exists |
 //!
 //! Invariants
-//! - No modseq above [`MailboxView::known`] is shown. So a modseq is never newer than the flags beside it.
+//! - No modseq above [`MailboxView::synced_modseq`] is shown. So a modseq is never newer than the flags beside it.
 //! - The group's log assigns modseqs, and a new view reflects all that any node acknowledged. So modseqs are valid on every node.
 
 use std::ops::RangeInclusive;

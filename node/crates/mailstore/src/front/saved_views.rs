@@ -6,7 +6,7 @@
 //! the following messages (1 each). Delta and count are LEB128. In version 1 a run is one message, and the count is ignored.
 //!
 //! Invariants
-//! - As in [`kept_views`](super::kept_views), the data is derived and never assumed to be current.
+//! - As in [`list_cache`](super::list_cache), the data is derived and never assumed to be current.
 //! - A corrupt file is treated as missing, so nothing is synced.
 //! - One view is written at a time. Views that arrive meanwhile are skipped.
 

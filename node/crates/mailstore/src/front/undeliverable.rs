@@ -16,7 +16,7 @@ use crate::record::{Amount, OutboundEnvelope, OutboundName, StoredSender, Undeli
 use crate::state::BodySource;
 
 impl OutboundQueue {
-    /// See [`KeepUndeliverable`]. Returns whether this call retained anything.
+    /// See [`RetainUndeliverable`]. Returns whether this call retained anything.
     ///
     /// # Errors
     /// See [`StoreError`].

@@ -1,5 +1,5 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
-//! tombstones, kept bodies, deleted mail, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
+//! tombstones, retained bodies, deleted mail, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -241,10 +241,10 @@ impl<R: Rows> Check<'_, R> {
             format!("{} is beyond UIDNEXT", name())
         });
         report.expect(hot.created_modseq <= hot.modseq, || {
-            format!("{} was changed before it was made", name())
+            format!("{} has a modseq below its creation modseq", name())
         });
         report.expect(hot.keywords.iter().all(|number| number < keywords), || {
-            format!("{} has a keyword that its mailbox does not know", name())
+            format!("{} has a keyword that is not registered in its mailbox", name())
         });
         report.expect(uidl_known, || format!("{} is missing from the UIDL index", name()));
         let size = cold
@@ -304,12 +304,12 @@ impl<R: Rows> Check<'_, R> {
             let is_kept = tombstone.is_some_and(|row| row.kept.is_some() && row.modseq == modseq);
             let is_in_reach = account.kept.is_some_and(|total| total.since <= modseq);
             self.report.expect(is_kept && is_in_reach, || {
-                format!("message {uid} of mailbox {mailbox} is wrongly listed as kept")
+                format!("message {uid} of mailbox {mailbox} is wrongly listed as retained")
             });
         }
         let counted = account.kept.map_or(0, |total| total.bytes);
         self.report.expect(counted == sum, || {
-            format!("account counts {counted} kept bytes, there are {sum}")
+            format!("account counts {counted} retained bytes, there are {sum}")
         });
         Ok(())
     }
@@ -350,7 +350,7 @@ impl<R: Rows> Check<'_, R> {
             report.expect(is_whole && found == row.left, || {
                 format!("deletion {modseq} does not have the messages that it counts")
             });
-            report.expect(is_in_reach, || format!("deletion {modseq} would be kept for ever"));
+            report.expect(is_in_reach, || format!("deletion {modseq} would never be purged"));
             report.expect(!row.is_of_mailbox || !all.contains_key(&row.place.mailbox), || {
                 format!("mailbox {} is both live and deleted", row.place.mailbox)
             });

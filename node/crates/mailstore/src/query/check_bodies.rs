@@ -83,7 +83,7 @@ fn add_messages(rows: &impl Rows, held: &mut BodyReferences, report: &mut Bodies
         held.add(HotRow::from_bytes(row)?.body);
         let account = key::account_of(row_key).ok_or_else(|| missing("account of a hot row"))?;
         if seen.replace(account) != Some(account) && !is_known(rows, account)? {
-            report.find(|| format!("messages of account {account} are kept, and there is no such account"));
+            report.find(|| format!("messages exist for the unknown account {account}"));
         }
         Ok(())
     })
@@ -119,14 +119,14 @@ fn add_deleted(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesR
             && rows.bytes(&key::deletion(account, modseq))?.is_none()
             && !is_being_erased(rows, account)?
         {
-            report.find(|| format!("messages of deletion {modseq} of account {account} are kept for ever"));
+            report.find(|| format!("messages of deletion {modseq} of account {account} would never be purged"));
         }
         Ok(())
     })?;
     each(rows, key::deletions_by(u64::MAX), |row_key, _| {
         let (_, account, modseq) = key::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
         if rows.bytes(&key::deletion(account, modseq))?.is_none() {
-            report.find(|| format!("deletion {modseq} of account {account} is listed, and is not there"));
+            report.find(|| format!("deletion {modseq} of account {account} is in the age index, but its row is missing"));
         }
         Ok(())
     })
@@ -155,7 +155,7 @@ fn add_queued(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesRe
     Ok(())
 }
 
-/// An outbound message holds its body. Its rows must be in their lanes and counted in the summary.
+/// An outbound message holds its body. Its rows must be in their sub-queues and counted in the summary.
 fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut of_messages, mut in_lanes, mut found) = (0, 0, OutboundSummary::default());
     each(rows, key::outbound_messages(), |_, message| {
@@ -172,7 +172,7 @@ fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut Bodies
         found.held += u64::from(row.hold.is_some());
         found.oldest_ms.get_or_insert(name.queued_ms);
         if rows.bytes(&key::outbound_message(name))?.is_none() {
-            report.find(|| format!("outbound message {} is not there", name.delivery));
+            report.find(|| format!("outbound message {} is missing", name.delivery));
         }
         if let Some((lane, due_ms)) = row.place() {
             found.enter(lane, due_ms);
@@ -189,7 +189,7 @@ fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut Bodies
     if of_messages != found.rows || in_lanes != found.lanes.iter().map(|lane| lane.rows).sum::<u64>() {
         report.find(|| {
             format!(
-                "{} outbound rows; messages count {of_messages}, lanes have {in_lanes}",
+                "{} outbound rows; messages count {of_messages}, sub-queues have {in_lanes}",
                 found.rows
             )
         });
@@ -239,7 +239,7 @@ fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport
         let count = left.iter().take_while(|of| **of == body).count();
         left = &left[count..];
         if count == 0 {
-            report.find(|| format!("body {body} is kept, and no message needs it"));
+            report.find(|| format!("body {body} is stored, but no message refers to it"));
         } else if row.references as usize != count {
             report.find(|| {
                 let counted = row.references;
@@ -267,15 +267,15 @@ fn compare_pieces(rows: &impl Rows, pieces: Vec<LogIndex>, report: &mut BodiesRe
     each(rows, key::pieces_from(LogIndex(0)), |row_key, _| {
         let piece = key::index_of(row_key).ok_or_else(|| missing("number of a piece"))?;
         while let Some(lost) = left.next_if(|of| *of < piece) {
-            report.find(|| format!("piece {lost} of a body or upload is not kept"));
+            report.find(|| format!("piece {lost} of a body or upload is missing"));
         }
         if left.next_if_eq(&piece).is_none() {
-            report.find(|| format!("piece {piece} is kept, and belongs to no body or upload"));
+            report.find(|| format!("piece {piece} is stored, but belongs to no body or upload"));
         }
         Ok(())
     })?;
     for lost in left {
-        report.find(|| format!("piece {lost} of a body or upload is not kept"));
+        report.find(|| format!("piece {lost} of a body or upload is missing"));
     }
     Ok(())
 }
@@ -285,7 +285,7 @@ impl BodiesReport {
     fn without_body<'h>(&mut self, held: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
         let (before, from) = held.split_at(held.partition_point(|of| *of < body));
         for same in before.chunk_by(|one, other| one == other) {
-            self.find(|| format!("body {} is not there, and {} rows refer to it", same[0], same.len()));
+            self.find(|| format!("body {} is missing, but {} rows refer to it", same[0], same.len()));
         }
         from
     }

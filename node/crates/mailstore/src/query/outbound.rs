@@ -16,7 +16,7 @@ use crate::state::outbound_summary;
 /// One row with its message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundEntry {
-    /// Its name in its group.
+    /// Its id in its group.
     #[n(0)]
     pub name: OutboundName,
     /// What it shares with the rows for other hosts.
@@ -27,7 +27,7 @@ pub struct OutboundEntry {
     pub row: OutboundRow,
 }
 
-/// Depth, age and lanes. It reads one row.
+/// Reads the queue's depth, age and sub-queues, from one row.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetOutboundSummary;
 
@@ -70,7 +70,7 @@ impl GroupQuery for ListOutbound {
     }
 }
 
-/// Rows by their names.
+/// Reads outbound rows by their ids.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetOutbound {
     /// At most [`OUTBOUND_ROWS_PER_COMMAND`].
@@ -79,7 +79,7 @@ pub struct GetOutbound {
 }
 
 impl GroupQuery for GetOutbound {
-    /// One item for each of a prefix of the names, at least one; `None` for a row that is gone.
+    /// One item for each of a prefix of the ids, at least one; `None` for a row that is gone.
     type Reply = Vec<Option<OutboundEntry>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {

@@ -1,4 +1,4 @@
-//! HasSentRoom: whether a mailbox accepts an APPEND that exceeds the quota. Front nodes ask it from level 4 on.
+//! FitsSentAllowance: whether a mailbox accepts an APPEND that exceeds the quota. Front nodes ask it from level 4 on.
 
 use mail_model::{AccountId, Level, MailboxId};
 use minicbor::{Decode, Encode};

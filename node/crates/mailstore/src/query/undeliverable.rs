@@ -11,10 +11,10 @@ use crate::rows::{Failure, Rows, missing};
 use crate::state::undeliverable_total;
 use crate::{codec, key};
 
-/// One message with its name.
+/// One message with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct UndeliverableEntry {
-    /// Its name in its group. The time in the name is when retention began.
+    /// Its id in its group. The time in the id is when retention began.
     #[n(0)]
     pub name: OutboundName,
     /// Envelope, body and recipients.

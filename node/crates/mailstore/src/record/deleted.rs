@@ -73,7 +73,7 @@ pub struct DeletedTotal {
     pub since: ModSeq,
 }
 
-/// Identifies a retained message or mailbox. Names are never reused.
+/// Identifies a retained message or mailbox. Ids are never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedName {
     /// The change that deleted it.

@@ -48,7 +48,8 @@ pub struct DeliveryRow {
     /// Start times of the attempts whose reply the client received, ascending. A later attempt is a new message.
     #[n(3)]
     pub heard: Vec<u64>,
-    /// Until when `known` and `heard` are retained, in log time; zero if no queue can hold an attempt.
+    /// Until when `acknowledged_spans` and `acknowledged_attempts` are retained, in log time; zero if no queue can hold an
+    /// attempt.
     #[n(4)]
     pub keep_until_ms: u64,
     /// When the row is next due for a sweep, in log time.

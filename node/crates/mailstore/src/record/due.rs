@@ -26,7 +26,7 @@ pub enum Due {
     /// The duplicate detection window of a delivery ends.
     #[n(4)]
     Delivery(#[n(0)] AccountId, #[n(1)] DeliveryKey),
-    /// From level 7: the same for a remote recipient.
+    /// From level 7: the duplicate detection window for a remote recipient ends.
     #[n(5)]
     Taken(#[n(0)] DeliveryKey),
     /// From level 7: the daily period of a rate limit ends.

@@ -1,8 +1,8 @@
 //! An index of the expunged messages whose bodies an account still retains, across its mailboxes, oldest first.
 //!
 //! Invariants
-//! - Each [`KeptRow`] belongs to a tombstone that retains its body. A tombstone from below level 3 has none.
-//! - [`KeptTotal::bytes`] is the sum over these rows.
+//! - Each [`RetainedRow`] belongs to a tombstone that retains its body. A tombstone from below level 3 has none.
+//! - [`RetainedTotal::bytes`] is the sum over these rows.
 
 use mail_model::ModSeq;
 use minicbor::{Decode, Encode};

@@ -16,7 +16,7 @@ use super::{Lane, Undeliverable};
 use crate::id::DeliveryId;
 use crate::limits::QUEUED_MS;
 
-/// Names one [`OutboundRow`] in its group. Names sort by age.
+/// Identifies one [`OutboundRow`] in its group. Ids sort by age.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct OutboundName {
     /// When the message was queued.
@@ -346,7 +346,7 @@ impl OutboundRow {
         self.waiting().next().is_none() && !self.owes_notice()
     }
 
-    /// Returns its lane and the time from which it may be claimed; `None` if it waits for an administrator.
+    /// Returns its sub-queue and the time from which it may be claimed; `None` if it waits for an administrator.
     pub(crate) fn place(&self) -> Option<(Lane, u64)> {
         if let Some(claim) = self.claim {
             return Some((Lane::ClaimedBy(claim.node), claim.until_ms));

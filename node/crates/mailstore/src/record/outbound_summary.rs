@@ -21,10 +21,10 @@ pub enum Lane {
     ClaimedBy(#[n(0)] NodeId),
 }
 
-/// A lane that has rows.
+/// The summary of a non-empty sub-queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct LaneSummary {
-    /// The lane.
+    /// The sub-queue.
     #[n(0)]
     pub lane: Lane,
     /// Its rows.
@@ -33,7 +33,7 @@ pub struct LaneSummary {
     /// A lower bound on their due times. A claim makes it exact.
     #[n(2)]
     pub first_ms: u64,
-    /// When a node that the lane is assigned to last claimed from it; zero if never.
+    /// When a node that the sub-queue is assigned to last claimed from it; zero if never.
     #[n(3)]
     pub served_ms: u64,
 }
@@ -50,7 +50,7 @@ pub struct OutboundSummary {
     /// When the oldest message was queued.
     #[n(2)]
     pub oldest_ms: Option<u64>,
-    /// In their order.
+    /// The non-empty sub-queues, sorted.
     #[n(3)]
     pub lanes: Vec<LaneSummary>,
     /// When the queue last changed.
@@ -59,7 +59,7 @@ pub struct OutboundSummary {
 }
 
 impl OutboundSummary {
-    /// `None` if the lane is empty.
+    /// Returns the summary of a sub-queue; `None` if it is empty.
     #[must_use]
     pub fn lane(&self, lane: Lane) -> Option<&LaneSummary> {
         self.lanes.iter().find(|known| known.lane == lane)
@@ -78,7 +78,7 @@ impl OutboundSummary {
         counts(self) == counts(found) && self.lanes.iter().zip(&found.lanes).all(fits)
     }
 
-    /// A row joins a lane.
+    /// Counts a row that joins a sub-queue.
     pub(crate) fn enter(&mut self, lane: Lane, due_ms: u64) {
         match self.lanes.binary_search_by_key(&lane, |known| known.lane) {
             Ok(at) => {
@@ -98,7 +98,7 @@ impl OutboundSummary {
         }
     }
 
-    /// A row leaves a lane.
+    /// Accounts for a row that leaves a sub-queue.
     pub(crate) fn leave(&mut self, lane: Lane) {
         if let Some(known) = self.lane_mut(lane) {
             known.rows = known.rows.saturating_sub(1);

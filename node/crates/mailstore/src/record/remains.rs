@@ -6,10 +6,10 @@ use minicbor::{Decode, Encode};
 /// The counts of one account. An account without this row has zero for each.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct RemainsRow {
-    /// No [`BareRow`] has a lower number. It only grows.
+    /// No [`BareTombstoneRow`] has a lower number. It only grows.
     #[n(0)]
     pub bare_from: u64,
-    /// The number of the next [`BareRow`]. It only grows.
+    /// The number of the next [`BareTombstoneRow`]. It only grows.
     #[n(1)]
     pub bare_next: u64,
     /// The sum of [`UnsweptRow::bytes`].

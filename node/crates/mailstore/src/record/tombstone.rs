@@ -1,7 +1,7 @@
 //! An expunged message (DESIGN M3, M11). The tombstone records the expunge, and for a while retains everything needed to show the
 //! message.
 //!
-//! Invariant: while `kept` is there, the tombstone holds one reference to the body.
+//! Invariant: while `retained` is set, the tombstone holds one reference to the body.
 
 use mail_model::{EmailId, LogIndex, ModSeq};
 use minicbor::{Decode, Encode};
@@ -26,12 +26,12 @@ pub struct TombstoneRow {
     /// The message's former rows, until the body is released.
     #[n(4)]
     pub kept: Option<KeptRows>,
-    /// The number of its [`crate::record::BareRow`], if it released the body at level 4 or later.
+    /// The number of its [`crate::record::BareTombstoneRow`], if it released the body at level 4 or later.
     #[n(5)]
     pub bare: Option<u64>,
 }
 
-/// The rows of an expunged message: in [`TombstoneRow::kept`], or in their own row while it is retained for undelete.
+/// The rows of an expunged message: in [`TombstoneRow::retained`], or in their own row while it is retained for undelete.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct KeptRows {
     /// The hot row.

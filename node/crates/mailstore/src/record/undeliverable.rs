@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - It holds one reference to its body, and has at least one recipient.
-//! - The time in its key is when retention began. The rest is the name of its outbound row.
+//! - The time in its key is when retention began. The rest is the id of its outbound row.
 
 use mail_model::{AccountId, InternalDate, LogIndex, Mailbox};
 use minicbor::{Decode, Encode};

@@ -49,7 +49,7 @@ impl Deletion {
         Ok(row.map(|row| Self::new(account, modseq, row)))
     }
 
-    /// At most `most` deletions from the change `since` on, the oldest first.
+    /// At most `limit` deletions from the change `since` on, the oldest first.
     pub(crate) fn since(
         rows: &impl Rows,
         account: AccountId,
@@ -73,7 +73,7 @@ impl Deletion {
         }
     }
 
-    /// At most `most` of its messages from the UID `from` on, ascending.
+    /// At most `limit` of its messages from the UID `from` on, ascending.
     pub(crate) fn messages(&self, rows: &impl Rows, from: u32, most: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
         let range = match self.row.is_of_mailbox {
             true => key::hots(self.account, self.row.place.mailbox, from),

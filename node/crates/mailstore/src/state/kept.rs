@@ -37,7 +37,7 @@ impl AccountWork<'_, '_, '_> {
         Ok(())
     }
 
-    /// Releases at most `most` bodies from the change `since` on, until `bytes` fit. Returns the modseq reached.
+    /// Releases at most `limit` bodies from the change `since` on, until `bytes` fit. Returns the modseq reached.
     fn trim(&mut self, bytes: &mut u64, mut since: ModSeq, most: usize) -> Result<ModSeq, Failure> {
         let allowance = self.row.remains_allowance();
         let enough = bytes.saturating_sub(allowance).div_ceil(CHARGED_BYTES_MIN);

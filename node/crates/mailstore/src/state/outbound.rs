@@ -1,9 +1,9 @@
-//! Changes to the outbound queue within one command. All row changes go through here, so that lanes, summary and references stay
-//! consistent.
+//! Changes to the outbound queue within one command. All row changes go through here, so that sub-queues, summary and references
+//! stay consistent.
 //!
 //! Invariants
-//! - A row is in the lane that [`OutboundRow::place`] names, and in no other.
-//! - The summary counts all rows. No row is earlier than the time that it gives for the lane.
+//! - A row is in the sub-queue that [`OutboundRow::queue_position`] returns, and in no other.
+//! - The summary counts all rows. No row is earlier than the time that it gives for the sub-queue.
 //! - A command that changes the summary publishes it as an event.
 
 use crate::codec;
@@ -13,7 +13,7 @@ use crate::record::{Lane, OutboundMessage, OutboundName, OutboundRow, OutboundSu
 use crate::rows::{Failure, Rows, Work, missing};
 use crate::state::{reference, release};
 
-/// One command's changes to the outbound queue. They are incomplete until [`OutboundWork::finish`].
+/// One command's changes to the outbound queue. They are incomplete until [`OutboundTxn::finish`].
 pub(crate) struct OutboundWork<'w, 't, 'v> {
     pub(crate) work: &'w mut Work<'t, 'v>,
     before: OutboundSummary,
@@ -26,7 +26,7 @@ pub(crate) fn outbound_summary(rows: &impl Rows) -> Result<OutboundSummary, Fail
     Ok(summary.unwrap_or_default())
 }
 
-/// The message of a row that is there.
+/// Reads the message of an existing row.
 pub(crate) fn outbound_message(rows: &impl Rows, name: OutboundName) -> Result<OutboundMessage, Failure> {
     let message = rows.row("outbound message", &key::outbound_message(name))?;
     message.ok_or_else(|| missing("outbound message"))
@@ -47,7 +47,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         })
     }
 
-    /// Adds a message with all its rows. `first` is the name of row 0.
+    /// Adds a message with all its rows. `first` is the id of row 0.
     pub(crate) fn add(
         &mut self,
         first: OutboundName,
@@ -87,8 +87,8 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         Ok(Some(outcome))
     }
 
-    /// Applies `step` to a lane's rows in order, until it returns `false` or no row is due by `by_ms`. Returns the names of the
-    /// rows that it accepted.
+    /// Applies `step` to a sub-queue's rows in order, until it returns `false` or no row is due by `by_ms`. Returns the ids of
+    /// the rows that it accepted.
     pub(crate) fn process_lane(
         &mut self,
         lane: Lane,
@@ -123,7 +123,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         Ok(taken)
     }
 
-    /// Records that a node that the lane is assigned to is serving it.
+    /// Records that a node that the sub-queue is assigned to is serving it.
     pub(crate) fn mark_served(&mut self, lane: Lane) {
         let now_ms = self.work.now_ms();
         if let Some(known) = self.summary.lane_mut(lane) {

@@ -98,7 +98,7 @@ impl Redelivery {
         }
     }
 
-    /// Closes all attempts that began up to `heard_ms`. A queue may still hold more of them.
+    /// Closes all attempts that began up to `acknowledged_ms`. A queue may still hold more of them.
     pub(crate) fn close(&mut self, now_ms: u64, heard_ms: u64) {
         if let Some(placed) = self.row.placed
             && self.is_open_up_to(heard_ms)

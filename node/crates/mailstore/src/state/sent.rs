@@ -5,7 +5,7 @@
 //! |---|---|
 //! | APPEND to Sent over quota | grows, up to the allowance |
 //! | APPEND to Drafts over quota | grows, up to half of it: drafts leave room for sent mail |
-//! | a message is deleted | shrinks by what the [overdraft](super::room) does not take of it |
+//! | a message is deleted | shrinks by what the [overdraft](super::admission) does not take of it |
 //! | APPEND within the quota | is forgotten |
 //!
 //! Invariant: what a full account holds, less what it owes here and as overdraft, never grows by these commands.

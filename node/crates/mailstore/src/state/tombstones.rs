@@ -2,7 +2,7 @@
 //!
 //! | state | other rows | ends |
 //! |---|---|---|
-//! | kept: it holds the body | change, due, kept | after [`KEPT_BODY_MS`], or beyond the [allowance](super::kept) |
+//! | retained: it holds the body | change, due, retained | after [`KEPT_BODY_MS`], or beyond the [allowance](super::retention) |
 //! | bare | change, due; from level 4 on a numbered bare row | after [`TOMBSTONE_MS`], or when too many newer ones came |
 //! | gone | none; `tombstone_floor` of the mailbox is at least its modseq | |
 //!
@@ -49,7 +49,7 @@ pub(super) fn unlist(work: &mut Work<'_, '_>, account: AccountId, mailbox: Mailb
 }
 
 /// Makes a tombstone bare. Returns the bytes that the caller has to give back to the allowance of the account. The caller also has
-/// to call [`AccountWork::trim_tombstones`].
+/// to call [`AccountTxn::trim_tombstones`].
 pub(crate) fn drop_kept_body(
     work: &mut Work<'_, '_>,
     account: AccountId,
@@ -70,7 +70,7 @@ pub(crate) fn drop_kept_body(
     forget_kept(work, kept)
 }
 
-/// Writes a tombstone that holds no body, with its other rows. The caller has to call [`AccountWork::trim_tombstones`].
+/// Writes a tombstone that holds no body, with its other rows. The caller has to call [`AccountTxn::trim_tombstones`].
 pub(super) fn put_bare(
     work: &mut Work<'_, '_>,
     account: AccountId,

@@ -23,7 +23,7 @@ pub(super) fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> 
     }
 }
 
-/// A transaction that nobody repeats.
+/// A transaction that no client can retry.
 pub(super) fn once() -> Delivery {
     Delivery {
         id: crate::DeliveryId::random(),

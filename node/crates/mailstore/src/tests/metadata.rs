@@ -1,4 +1,4 @@
-//! Metadata at its bounds, and its check. The sessions of IMAP have the transcripts.
+//! Metadata limits and the metadata consistency check. The IMAP session tests have the protocol transcripts.
 
 use mail_model::limits::ENTRIES_PER_MAILBOX;
 use mail_model::{EntryName, MailboxId};

@@ -31,7 +31,7 @@ impl RestoreSpace for Room {
     }
 }
 
-/// Ann today, and Ann as she was.
+/// Ann's live account and its state in the backup.
 struct Scene {
     cluster: Cluster,
     ann: Account,

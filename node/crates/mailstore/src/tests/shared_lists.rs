@@ -69,7 +69,7 @@ impl GroupClient for Distant {
     }
 }
 
-/// An INBOX with so many messages, and its account on a node that reads through [`Distant`].
+/// An INBOX with `messages` messages, and its account on a node that reads through [`DelayedGroups`].
 async fn inbox(messages: usize, seed: u64) -> (Cluster, Account) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.fill(&ann, INBOX, messages, 2);

@@ -250,7 +250,7 @@ impl Cluster {
     }
 }
 
-/// No plan gets to these loads with fewer moves.
+/// Returns a lower bound on the moves needed to reach these loads.
 fn fewest_moves(forecast: &Forecast) -> usize {
     forecast
         .loads

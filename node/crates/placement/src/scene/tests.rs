@@ -1,4 +1,4 @@
-//! What moves in clusters of many shapes.
+//! Tests of the required moves in clusters of many topologies.
 
 use mail_model::{GroupId, NodeId};
 use proptest::prelude::*;
@@ -33,7 +33,7 @@ fn a_drained_shelf_gets_empty_and_its_share_again_afterwards() {
 #[test]
 fn what_is_away_moves_only_to_where_it_is_as_safe() {
     let mut world = World::of(&[2, 2, 2]);
-    // The other shelf of its node is as good, another node that has a replica is not.
+    // The other shelf of the same node is equally safe. Another node that has a replica is not.
     world.uses.insert(shelf_id(0, 0), Use::Away);
     world.settle();
     assert_eq!((world.on(shelf_id(0, 0)).len(), world.shared_nodes()), (0, 0));
@@ -95,7 +95,7 @@ fn a_copy_that_its_shelf_has_no_room_for_goes_elsewhere_if_there_is_a_better_pla
     world.groups.get_mut(&GroupId(1)).unwrap().push(arriving);
     world.uses.insert(full, Use::Filling);
     assert!(world.scene().would_go_elsewhere(&arriving));
-    // It would come back, and fill the shelf again.
+    // The successor would be placed on the same shelf and fill it again.
     world.uses.insert(lost.place.shelf, Use::Closed);
     assert!(!world.scene().would_go_elsewhere(&arriving));
 }
@@ -161,7 +161,7 @@ fn a_lost_replica_goes_where_nothing_else_is_left_too_and_not_all_at_once() {
     assert_eq!(moves.len(), 4 * ARRIVING_PER_SHELF_MAX);
     world.settle();
     assert!(world.groups.iter().all(|(group, rows)| is_whole(rows, *group)));
-    // Back again, the node gets its share.
+    // Once the node is back, it gets its share of replicas.
     for shelf in [0, 1] {
         world.uses.insert(shelf_id(0, shelf), Use::Open);
     }

@@ -45,7 +45,7 @@ impl Rest {
 }
 
 impl SeatPlanner {
-    /// Records the result of [`crate::Planner::long_away`].
+    /// Records the result of [`crate::Planner::long_unavailable_shelves`].
     pub fn note_long_away(&mut self, shelves: BTreeSet<ShelfId>) {
         if self.long_away != shelves {
             (self.long_away, self.rest) = (shelves, None);

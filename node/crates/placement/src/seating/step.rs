@@ -45,7 +45,7 @@ pub enum SeatStep {
     Forget,
 }
 
-/// The state that a step reads and changes. The caller records the ids of removed rows in [`super::Gone`].
+/// The state that a step reads and changes. The caller records the ids of removed rows in [`super::RetiredReplicaIds`].
 pub struct Seating<'a> {
     /// The group.
     pub group: GroupId,

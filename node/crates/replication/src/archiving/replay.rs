@@ -56,7 +56,7 @@ impl Loading {
     /// Installs the rows as the replica's state. Their position must be `base`.
     ///
     /// # Errors
-    /// [`ReplayError::Unfit`], or a shelf error.
+    /// [`ReplayError::Inconsistent`], or a shelf error.
     pub async fn finish(self, base: LogPosition, app: Arc<dyn StateMachine>) -> Result<Replay, ReplayError> {
         let (shelf, store) = (self.0.shelf(), self.0.clone());
         let gathered = shelf.run_io(move || store.stage(TAG)?.complete()).await?;
@@ -69,7 +69,7 @@ impl Loading {
         };
         match shelf.run_io(open).await? {
             (machine, Some(position)) if position == base => Ok(Replay { machine, position }),
-            _ => Err(ReplayError::Unfit(format!("the rows are not of entry {}", base.entry))),
+            _ => Err(ReplayError::Unfit(format!("the rows are not the state at entry {}", base.entry))),
         }
     }
 }

@@ -73,7 +73,7 @@ impl Replay {
     /// Applies the first entries of the new cluster, and returns the replies to the commands.
     ///
     /// # Errors
-    /// [`ReplayError::Unfit`] if there is no voter, or a shelf error.
+    /// [`ReplayError::Inconsistent`] if there is no voter, or a shelf error.
     pub async fn refound(&mut self, first: Rebootstrap) -> Result<Vec<Bytes>, ReplayError> {
         let Some(&(node_id, _)) = first.members.voters.first() else {
             return Err(ReplayError::Unfit("the group's plan has no voter".to_owned()));
@@ -114,7 +114,7 @@ impl Seeding {
         store.vote().is_some()
     }
 
-    /// Copies the rows of a state after [`Replay::refound`]. Discards data staged by an earlier attempt.
+    /// Copies the rows of a state after [`Replay::rebootstrap`]. Discards data staged by an earlier attempt.
     ///
     /// # Errors
     /// Shelf errors.

@@ -18,8 +18,8 @@ use crate::record::Record;
 use crate::replicas::{Elsewhere, Holds};
 use crate::types::{Entry, LogId, TokioTypes};
 
-/// A backup reader for one local replica. Cheap to clone. It keeps the shelf open, so drop it and its [`Frozen`] when the replica
-/// stops.
+/// A backup reader for one local replica. Cheap to clone. It keeps the shelf open, so drop it and its [`StateSnapshot`] when the
+/// replica stops.
 #[derive(Clone)]
 pub struct Tap {
     pub(crate) machine: Machine,
@@ -110,7 +110,7 @@ impl Tap {
     /// yet. Any `Ok` result proves that the position does not conflict with this replica's log.
     ///
     /// # Errors
-    /// See [`TapError`].
+    /// See [`BackupReadError`].
     pub async fn entries_after(&self, after: LogPosition, bytes: usize) -> Result<Option<Committed>, TapError> {
         let machine = self.machine.clone();
         let applied = self.run_io(move || applied_after(&machine, after.entry)).await??;
@@ -154,7 +154,8 @@ impl Tap {
     /// no intact copy on any replica.
     ///
     /// # Errors
-    /// [`TapError::Purged`] if the log could not be pinned for long enough, [`TapError::Unreachable`], or a shelf error.
+    /// [`BackupReadError::Purged`] if the log could not be pinned for long enough, [`BackupReadError::Unreachable`], or a shelf
+    /// error.
     pub async fn blobs(&self, of: &Frozen, blobs: &[LogIndex]) -> Result<Vec<(LogIndex, Option<Bytes>)>, TapError> {
         let (store, wanted) = (self.machine.store().clone(), blobs.to_vec());
         let read = run_throttled::<TokioTypes, _>(self.machine.store().shelf(), move || {

@@ -156,7 +156,7 @@ impl<C: GroupTypes> Groups<C> {
         (!is_doubtful).then_some((id, place, last, vote))
     }
 
-    /// Like `ask_log_end`, but includes doubtful replicas and reports whether the replica is one.
+    /// Like `request_log_end`, but includes doubtful replicas and reports whether the replica is one.
     pub(super) async fn ask_copy_end(&self, id: ReplicaId, place: ReplicaPlace) -> Option<(Option<LogId>, Vote, bool)> {
         let frame = rpc::write_request(&RequestRow::LogEnd { of: id }, &[]);
         let within = Duration::from_millis(HAND_OVER_RETRY_MS);

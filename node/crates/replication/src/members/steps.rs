@@ -127,7 +127,7 @@ pub(super) async fn commit<C: GroupTypes>(
     tracing::info!(%group, ?change, "changing the group's members");
     let changed = leader.change_members(change, retain, *based_on.log_id());
     let outcome = C::timeout(Duration::from_millis(MEMBERS_MS), changed).await;
-    let outcome = outcome.unwrap_or_else(|_| Err("it is not committed yet".to_owned()));
+    let outcome = outcome.unwrap_or_else(|_| Err("the change is not committed yet".to_owned()));
     outcome.map_err(|reason| MemberChangeError::NotTaken { group, reason })
 }
 
@@ -178,7 +178,7 @@ impl<C: GroupTypes> Groups<C> {
         Ok(MemberProgress::UnderWay)
     }
 
-    /// See [`crate::Replicator::caught_up`].
+    /// See [`crate::Replicator::caught_up_members`].
     pub(crate) fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
         let leader = self.replicas.leader_of(group);
         leader.map(|leader| near(&leader.status())).unwrap_or_default()

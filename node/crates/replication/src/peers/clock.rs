@@ -95,7 +95,7 @@ impl ClockJudge {
         }
     }
 
-    /// Another node's timeline read `their_ms` when our monotonic clock read `mono_ms`.
+    /// Records that another node's timeline read `their_ms` when the local monotonic clock read `mono_ms`.
     pub(crate) fn heard(&mut self, node: NodeId, mono_ms: u64, their_ms: u64) {
         let sample = Sample {
             offset_ms: signed(their_ms).saturating_sub(signed(mono_ms)),

@@ -59,7 +59,7 @@ impl Health {
         room.copied().unwrap_or_default()
     }
 
-    /// The condition of each of the `spots`, for the planner.
+    /// The condition of each of the `sites`, for the planner.
     pub fn conditions(
         &self,
         spots: &[ShelfSite],

@@ -5,7 +5,7 @@
 //! |---|---|---|
 //! | [`Health`]: dead nodes; bad, full and unfit shelves | liveness frames, and this node's reports of its own shelves | request routing and failover |
 //! | [`Timeline`]: this node's time and that of the others | liveness frames | proposals and the choice of leaders |
-//! | [`Lines`]: AppendEntries that wait for a frame | local leaders | the frames that carry them |
+//! | [`AppendQueues`]: AppendEntries that wait for a frame | local leaders | the frames that carry them |
 //!
 //! Invariants
 //! - A node's requests to itself go through the same handler as those from other nodes.

@@ -99,7 +99,7 @@ pub(super) enum FrameError {
     Stream(#[from] ReadError),
     #[error("the stream ended inside a frame")]
     Short,
-    #[error("frame version {0} is not known")]
+    #[error("unknown frame version {0}")]
     Version(u8),
     #[error("a frame of {bytes} bytes is over the limit of {limit}")]
     TooLarge { bytes: usize, limit: usize },

@@ -232,7 +232,7 @@ impl Link {
         self.calls.acquire().await.map_err(|_| self.unreachable("closed"))
     }
 
-    /// Passes the whole request to QUIC and sets `given` in the same step. Replaces a connection that turns out to be dead before
+    /// Passes the whole request to QUIC and sets `is_sent` in the same step. Replaces a connection that turns out to be dead before
     /// that.
     async fn send(
         self: &Arc<Self>,
@@ -305,7 +305,7 @@ impl Link {
         Found::Dial(ended)
     }
 
-    /// Tries each address for `dial_max`, and sets the resulting state.
+    /// Tries each address for `dial_timeout`, and sets the resulting state.
     async fn dial(
         &self,
         endpoint: &Endpoint,
@@ -437,7 +437,7 @@ enum DialError {
     FormerKey,
     #[error("the peer refuses this node: {0:?}")]
     Refused(Refusal),
-    #[error("frame version {0} is not known")]
+    #[error("unknown frame version {0}")]
     Version(u8),
 }
 
@@ -462,7 +462,7 @@ fn canonical(address: &SocketAddr) -> std::net::IpAddr {
     address.ip().to_canonical()
 }
 
-/// The backoff after `failures` earlier failures and one more, scaled by the jitter factor `share`.
+/// The backoff after `failures` earlier failures and one more, scaled by the jitter factor `jitter`.
 fn pause(failures: u32, share: f64) -> Duration {
     let full = BACK_OFF_MIN.saturating_mul(2_u32.saturating_pow(failures));
     full.min(BACK_OFF_MAX).mul_f64(share)

@@ -103,7 +103,7 @@ impl Default for Waits {
 #[derive(Debug, thiserror::Error)]
 pub enum QuicError {
     /// The socket could not be bound.
-    #[error("open the node port {bind}: {error}")]
+    #[error("failed to open the node port {bind}: {error}")]
     Bind {
         /// The requested address.
         bind: SocketAddr,
@@ -111,10 +111,10 @@ pub enum QuicError {
         error: io::Error,
     },
     /// The TLS configuration does not support QUIC.
-    #[error("set up TLS between nodes: {0}")]
+    #[error("failed to set up TLS between nodes: {0}")]
     Tls(String),
     /// There is no tokio runtime to run on.
-    #[error("set up the transport between nodes: not inside a tokio runtime")]
+    #[error("failed to set up the transport between nodes: not inside a tokio runtime")]
     NoRuntime,
 }
 

@@ -83,7 +83,7 @@ impl PeerTable {
         self.barred.borrow().contains(&node)
     }
 
-    /// Admits only peers whose certificates pass `counts`. Call it again whenever the results may have changed. A connection that
+    /// Admits only peers whose certificates pass `is_accepted`. Call it again whenever the results may have changed. A connection that
     /// fails the check gets no new calls from this node, and closes after [`FORMER_KEY_GRACE`](super::limits::FORMER_KEY_GRACE).
     pub fn check_keys(&self, counts: impl Fn(&[CertificateDer<'_>]) -> bool + Send + Sync + 'static) {
         self.key_check.send_replace(Some(KeyCheck(Box::new(counts))));

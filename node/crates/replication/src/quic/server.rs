@@ -48,7 +48,7 @@ pub(super) struct Server {
 }
 
 impl Server {
-    /// `closing` becomes true when the server must stop accepting requests. `at_work` counts the requests in progress.
+    /// `closing` becomes true when the server must stop accepting requests. `active_requests` counts the requests in progress.
     pub(super) fn new(
         handler: Arc<dyn Handler>,
         links: Arc<Links>,
@@ -182,7 +182,7 @@ impl Server {
         };
         let gate = self.gate(from, class);
         gate.enter(&connection);
-        // Check after registering the connection, so that `cut_barred` finds it if the node is barred later.
+        // Check after registering the connection, so that `close_barred` finds it if the node is barred later.
         if self.links.peers.is_barred(from) {
             self.refuse(connection.remote_address(), "the cluster has removed this node");
             cut(&connection);

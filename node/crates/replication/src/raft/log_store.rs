@@ -64,7 +64,7 @@ pub(crate) struct LogStore {
 }
 
 impl LogStore {
-    /// Wraps a shelf's replica. Counts appended bytes in `grown`.
+    /// Wraps a shelf's replica. Counts appended bytes in `appended_bytes`.
     #[must_use]
     pub(crate) fn new(store: ReplicaStore, source: Arc<dyn BlobSource>, grown: Arc<AtomicU64>) -> Self {
         Self {

@@ -1,6 +1,6 @@
 //! Drives the timers of local replicas. All leaders send heartbeats at the same instant. openraft's own timers, which tick ten
-//! times a second per group, run only for replicas that miss a leader (`Replica::beat`). For quiescent groups, one roll call per
-//! node replaces the heartbeats (`replica/rest.rs`).
+//! times a second per group, run only for replicas that miss a leader (`Replica::tick`). For quiescent groups, one roll call per
+//! node replaces the heartbeats (`replica/quiescence.rs`).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};

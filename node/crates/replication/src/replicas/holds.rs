@@ -28,7 +28,7 @@ impl Holds {
         (inner.archived, inner.late, inner.holds_all) = (archived, late, false);
     }
 
-    /// Holds every log from its start, until [`Holds::set_archived`].
+    /// Holds every log from its start, until [`LogHolds::set_archived`].
     pub(crate) fn hold_all(&self) {
         self.lock().holds_all = true;
     }

@@ -32,7 +32,7 @@ pub(crate) struct KnownLevels {
 }
 
 impl KnownLevels {
-    /// `last` is the highest level that this version supports.
+    /// `max_level` is the highest level that this version supports.
     pub(crate) fn new(last: Level) -> Self {
         Self {
             last,

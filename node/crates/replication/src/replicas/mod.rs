@@ -86,7 +86,7 @@ pub(crate) struct Replicas<C: GroupTypes> {
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Creates an empty registry. `shelves` are this node's shelves, all still unread. `knows` is the highest level that this
+    /// Creates an empty registry. `shelves` are this node's shelves, all still unread. `max_level` is the highest level that this
     /// version supports.
     pub(crate) fn new(peers: Arc<Peers<C>>, plans: Plans, shelves: BTreeSet<ShelfId>, knows: Level) -> Self {
         Self {

@@ -195,8 +195,8 @@ impl<C: GroupTypes> Replicas<C> {
         for one in left_out {
             let (id, group) = (one.store.id(), one.store.group());
             match self.start(vec![one]).await.pop() {
-                Some(Err(error)) => tracing::error!(replica = %id, %group, %error, "replica still does not start"),
-                _ => tracing::warn!(replica = %id, %group, "replica could not be started before, and runs now"),
+                Some(Err(error)) => tracing::error!(replica = %id, %group, %error, "replica failed to start again"),
+                _ => tracing::warn!(replica = %id, %group, "replica started after an earlier failure"),
             }
         }
         let on_shelf = self.all().into_iter().filter(|replica| replica.place().shelf == shelf);
@@ -214,8 +214,8 @@ impl<C: GroupTypes> Replicas<C> {
                 Err(error) => Err(error.into()),
             };
             match started {
-                Ok(()) => tracing::warn!(replica = %id, %group, "replica had stopped, and runs again"),
-                Err(error) => tracing::error!(replica = %id, %group, %error, "replica had stopped, and does not start"),
+                Ok(()) => tracing::warn!(replica = %id, %group, "restarted a stopped replica"),
+                Err(error) => tracing::error!(replica = %id, %group, %error, "failed to restart a stopped replica"),
             }
         }
     }

@@ -16,7 +16,7 @@ pub(super) enum Attempt {
     Answer(ReplyRow, Bytes),
     /// The request certainly had no effect.
     NotTaken(String),
-    /// Like `NotTaken`, because the group lacks space. Other requests may still fit.
+    /// Like `NotAccepted`, because the group lacks space. Other requests may still fit.
     NoSpace,
     /// The request may have taken effect, or still may.
     Unknown(String),
@@ -95,7 +95,7 @@ impl<C: GroupTypes> Requests<C> {
             }
             Ok((ReplyRow::Refused { reason }, _)) => Attempt::NotTaken(reason),
             Ok((ReplyRow::NoSpace, _)) => Attempt::NoSpace,
-            Ok((ReplyRow::Newer { upto }, _)) => Attempt::NotTaken(format!("it takes levels up to {upto} only")),
+            Ok((ReplyRow::Newer { upto }, _)) => Attempt::NotTaken(format!("it accepts only levels up to {upto}")),
             Ok((ReplyRow::Unsettled { reason }, _)) => {
                 self.set_hint(group, None);
                 Attempt::Unknown(reason)

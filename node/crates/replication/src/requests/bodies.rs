@@ -59,7 +59,7 @@ impl<C: GroupTypes> Requests<C> {
                 });
             }
             if deadline.is_over() {
-                let reason = format!("no replica in reach has blob {index}");
+                let reason = format!("no reachable replica has blob {index}");
                 return Err(ReadError::Unavailable { group, reason });
             }
             C::sleep(pauses.next().min(deadline.left())).await;
@@ -132,7 +132,7 @@ impl<C: GroupTypes> Requests<C> {
                 },
                 Ok(None) => {}
                 Err(error) => {
-                    tracing::error!(blob = %id, replica = %replica.id(), %error, "blob cannot be read here");
+                    tracing::error!(blob = %id, replica = %replica.id(), %error, "failed to read the local blob");
                     if error.class() == ErrorClass::Medium {
                         damaged.push(replica);
                     }

@@ -74,7 +74,7 @@ impl<C: GroupTypes> Requests<C> {
             let asked = ask(&replica, request.clone());
             match self.unless_slow(replica.place(), asked).await {
                 Some(Ok((token, reply))) => return Some(QueryReply { token, reply }),
-                Some(Err(error)) => tracing::warn!(%group, %error, "query failed here, asking elsewhere"),
+                Some(Err(error)) => tracing::warn!(%group, %error, "local query failed, trying another replica"),
                 None => {}
             }
         }

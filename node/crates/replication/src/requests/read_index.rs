@@ -43,7 +43,7 @@ impl<C: GroupTypes> Requests<C> {
         match C::timeout(deadline.left(), answer).await {
             Ok(Ok(answer)) => answer,
             Ok(Err(_)) => Err(unavailable(group, "the node is stopping")),
-            Err(_) => Err(unavailable(group, "no leader confirmed itself in time")),
+            Err(_) => Err(unavailable(group, "timed out waiting for a leader to confirm the read")),
         }
     }
 

@@ -23,7 +23,7 @@ impl<K: Ord, W> Rounds<K, W> {
         !is_running
     }
 
-    /// Begins a round for the first `most` waiters. If there are none, the rounds end.
+    /// Begins a round for the first `limit` waiters. If there are none, the rounds end.
     pub(super) fn begin(&self, key: K, most: usize) -> Vec<W> {
         let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match rounds.get_mut(&key).filter(|waiting| !waiting.is_empty()) {

@@ -108,7 +108,7 @@ impl Ticket {
         }
     }
 
-    /// Another process has opened a session under this node's name. The next request opens a later one.
+    /// Records that another process has opened a session under this node's name. The next request opens a later one.
     pub(crate) fn was_superseded(&self) {
         let mut state = self.session.lock();
         if state.incarnation == self.incarnation {

@@ -35,7 +35,7 @@ pub(super) type SharedReads = Rounds<NodeId, (GroupId, oneshot::Sender<Confirmed
 type VoteRows = Vec<(ReplicaId, VoteRow)>;
 
 impl<C: GroupTypes> Requests<C> {
-    /// The group's latest position, if an exchange confirms it soon. `here` are the group's replicas on this node.
+    /// The group's latest position, if an exchange confirms it soon. `local` are the group's replicas on this node.
     pub(super) async fn shared_read(
         self: &Arc<Self>,
         group: GroupId,

@@ -233,7 +233,7 @@ pub(crate) enum RequestRow {
         #[n(0)]
         groups: Vec<(GroupId, Vec<(ReplicaId, VoteRow)>)>,
     },
-    /// Replaces the heartbeats of quiescent groups (`replicas/replica/rest.rs`).
+    /// Replaces the heartbeats of quiescent groups (`replicas/replica/quiescence.rs`).
     #[n(21)]
     RollCall {
         /// Followers, each with the last entry of its leader.
@@ -354,7 +354,7 @@ pub(crate) enum ReplyRow {
         #[n(1)]
         #[cbor(default)]
         retired: Vec<ReplicaId>,
-        /// The recovery time of the directory that lists them. See [`crate::GivenUp::recovered_ms`].
+        /// The recovery time of the directory that lists them. See [`crate::GivenUpReplicas::recovered_ms`].
         #[n(2)]
         #[cbor(default)]
         recovered_ms: u64,

@@ -114,13 +114,13 @@ impl<G: GroupClient> FaultyGroups<G> {
         }
     }
 
-    /// Injects these faults into a group's next proposals, one each. `None` lets one succeed. They take precedence over a lasting
-    /// fault.
+    /// Injects these faults into a group's next proposals, one each. `None` lets one succeed. They take precedence over a
+    /// persistent fault.
     pub fn plan(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
         self.with(group, |group| group.planned.extend(faults));
     }
 
-    /// Ends all faults, lasting and planned. A call that hangs or is held keeps waiting.
+    /// Clears all faults, persistent and queued. A call that hangs or is held keeps waiting.
     pub fn heal(&self) {
         for group in lock(&self.groups).values_mut() {
             group.lasting = None;

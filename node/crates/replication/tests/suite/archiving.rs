@@ -1,4 +1,4 @@
-//! A group's history is read through a tap and reproduces the same state elsewhere.
+//! A group's history, read through a backup reader, reproduces the same state elsewhere.
 
 use std::sync::Arc;
 

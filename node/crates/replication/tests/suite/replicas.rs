@@ -1,4 +1,4 @@
-//! How the replicas of a group help one that lacks data.
+//! Tests of how the replicas of a group restore one that lacks data.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -103,7 +103,7 @@ async fn a_replica_that_was_given_up_while_it_did_not_run_never_runs_again() {
     rig.write(1).await;
     let (replica, home) = (ReplicaId(REPLICAS.into()), &rig.homes[2]);
     home.replicator.end_replica(replica).await;
-    // Its own node has not heard of it.
+    // Its own node does not know that it is retired.
     for other in &rig.homes[..2] {
         let given_up = GivenUp {
             recovered_ms: 0,
@@ -438,7 +438,7 @@ async fn entries_for_a_replica_that_runs_elsewhere_are_refused_and_so_are_those_
     let (leader, home) = rig.leader();
     let from = home.place.node;
     let frame = rig.wires.frames.lock().expect("not poisoned")[&from].clone();
-    // It was for one of the others.
+    // The frame was addressed to another replica.
     let answer = home.replicator.handle(from, frame.clone()).await;
     assert!(says(&answer, "does not run here"), "{answer:?}");
     for other in rig.homes.iter().filter(|other| other.place.node != from) {

@@ -242,7 +242,7 @@ impl Rig {
         succeeded.expect("all have the same");
     }
 
-    /// Like `succeed`, but if the replicas differ, none is promoted.
+    /// Like `replace_replica`, but if the replicas differ, none is promoted.
     pub(crate) async fn try_to_succeed(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MemberChangeError> {
         let home = &self.homes[2];
         home.replicator.end_replica(lost).await;

@@ -416,7 +416,7 @@ proptest! {
     }
 }
 
-/// Asks for every key that these histories know.
+/// Reads every key that these histories use.
 fn check_state(view: &StateView, expected: &BTreeMap<Vec<u8>, Bytes>) {
     let numbered = (0..5).map(|number| vec![b'k', number]);
     for key in numbered.chain([b"applied".to_vec(), b"from snapshot".to_vec()]) {

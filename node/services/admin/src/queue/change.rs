@@ -25,7 +25,7 @@ struct Change<'c> {
     changed: QueueChanged,
 }
 
-/// Cancel safe: every step may be repeated.
+/// Applies an action to the selected outbound mail of a group. Cancel safe: every step may be repeated.
 pub(super) async fn outbound(
     context: &DeliveryContext,
     group: GroupId,
@@ -65,7 +65,7 @@ impl Change<'_> {
                         );
                     }
                     _ if Instant::now() >= deadline => {
-                        self.leave(rows.len(), "the time for one call ran out: give the command again");
+                        self.leave(rows.len(), "the call timed out: repeat the command");
                     }
                     _ => chosen.push((entry.name, rows)),
                 }

@@ -116,7 +116,7 @@ impl HeldWatch {
     }
 }
 
-/// See [`Reading`].
+/// Counts the held deliveries of a group: per sending limit, and those held because the cluster was restored.
 async fn count(context: &DeliveryContext, group: GroupId) -> Result<(BTreeMap<String, u64>, u64), StoreError> {
     let (mut scan, mut deliveries, mut restored) = (Scan::new(context, group), BTreeMap::new(), 0);
     while let Some(rows) = scan.next().await? {

@@ -97,7 +97,7 @@ impl<'s> Scan<'s> {
         }
     }
 
-    /// Resumes at a cursor. Returns `None` if `place` is invalid.
+    /// Resumes at a cursor. Returns `None` if `cursor` is invalid.
     pub(super) fn resume_from(&mut self, place: &str) -> Option<()> {
         let name = |queued_ms: &str, delivery, number: &str| {
             Some(OutboundName {

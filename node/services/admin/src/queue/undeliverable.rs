@@ -1,4 +1,4 @@
-//! An administrator releases or removes undeliverable mail.
+//! Releases or removes undeliverable mail at an administrator's request.
 //!
 //! Invariant: a recipient whom the filter does not select stays as it is.
 
@@ -25,7 +25,7 @@ struct Change<'c> {
     changed: QueueChanged,
 }
 
-/// Cancel safe: every step may be repeated.
+/// Releases or removes the selected undeliverable mail of a group. Cancel safe: every step may be repeated.
 pub(super) async fn change(
     context: &DeliveryContext,
     group: GroupId,
@@ -97,7 +97,7 @@ impl Change<'_> {
             true => release(self.context, &self.queue, (&entry.message, selected), redirect)
                 .await
                 .map_err(|error| format!("failed to release undeliverable mail: {error}")),
-            false => Err("the time for one call ran out: give the command again".to_owned()),
+            false => Err("the call timed out: repeat the command".to_owned()),
         };
         match released {
             Ok(()) if redirect.is_some_and(Recipients::has_account) => self.changed.delivered += count,

@@ -64,12 +64,12 @@ pub(super) async fn fetch(config: &OauthConfig) -> anyhow::Result<Vec<Key>> {
         KeySource::Url(url) => get(config, url).await?,
         KeySource::Discovery => {
             let Discovery { issuer, jwks_uri } = get(config, &config.discovery_url()).await?;
-            ensure!(issuer == config.issuer, "the issuer calls itself {issuer:?}");
+            ensure!(issuer == config.issuer, "the discovery document names another issuer, {issuer:?}");
             get(config, &jwks_uri).await?
         }
     };
     let keys = Vec::from_iter(set.keys.into_iter().filter_map(Key::read));
-    ensure!(!keys.is_empty(), "the set has no public key that signs");
+    ensure!(!keys.is_empty(), "the key set has no public signing key");
     Ok(keys)
 }
 

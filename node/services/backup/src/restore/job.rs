@@ -136,7 +136,7 @@ impl Job {
         ends_at(end_ms, self.live.as_ref())
     }
 
-    /// `state_ms` is the log time of `then`.
+    /// `state_ms` is the log time of `past_directory`.
     async fn sources(&self, then: Directory, state_ms: u64) -> anyhow::Result<Vec<Source>> {
         let is_too_new = |created_ms| state_ms < created_ms && created_ms <= self.moment_ms();
         let Some(addresses) = &self.accounts else {

@@ -114,7 +114,8 @@ impl Files {
     }
 }
 
-/// The bytes that the log may take of a file system. If others fill that, the log stops growing, and does not shrink.
+/// The number of bytes that the log may use on a file system. If other data fills the file system, the log stops growing, but
+/// does not shrink.
 fn room(total: u64, free: u64, used: u64) -> u64 {
     let share = total / DISK_PARTS;
     share.min(used + free.saturating_sub(FREE_BYTES_MIN.min(share)))

@@ -11,11 +11,11 @@ use super::limits::{ACCOUNTS_PER_RECORD_MAX, MESSAGE_ID_BYTES_MAX, NAME_BYTES_MA
 /// The outcome for one recipient of one message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeliveryRecord {
-    /// When that was settled, in milliseconds since 1970, UTC.
+    /// When the outcome was decided, in milliseconds since 1970, UTC.
     pub time_ms: u64,
     /// The id of the mail transaction: what the client's `250` and the Received field name.
     pub id: String,
-    /// The node that the client was connected to; for what comes from the queue, the one that led it.
+    /// The node that the client was connected to. For queued mail, the node that led the queue's group.
     pub node: String,
     /// How the message came, as a Received field names it (RFC 3848), such as `ESMTPS`.
     pub protocol: String,

@@ -36,7 +36,7 @@ pub(super) struct Attempts<'w, 'q> {
 }
 
 impl<'w, 'q> Attempts<'w, 'q> {
-    /// Groups in `out_of_reach` are skipped, and unreachable groups are added to it.
+    /// Groups in `unreachable` are skipped, and groups that turn out to be unreachable are added to it.
     pub(super) fn new(
         worker: &'w QueueWorker,
         queue: &'w GroupQueue,
@@ -96,7 +96,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
     async fn deliver(&mut self, batch: &QueueBatch<'_>) -> Result<Vec<Result<Placed, StoreError>>, BatchError> {
         let target = batch.target();
         if self.out_of_reach.contains(&target) {
-            let error = StoreError::Unavailable("it was out of reach just now".to_owned());
+            let error = StoreError::Unavailable("the group was unreachable earlier in this round".to_owned());
             return Err(BatchError::Target(error));
         }
         let delivered = self.queue.deliver(batch).await;

@@ -148,7 +148,7 @@ impl Change<'_> {
                 Ok(()) => done.push((delivery, how)),
                 Err(reason) => {
                     self.untold.insert(sender.clone());
-                    let trouble = format!("mail from <{sender}> stays, because the notice about it failed: {reason}");
+                    let trouble = format!("mail from <{sender}> stays queued, because its DSN failed: {reason}");
                     self.changed.troubles.push(trouble);
                 }
             }

@@ -98,7 +98,7 @@ impl QueueWorker {
         let sender = sender_of(row);
         let mut readers = self.notifier.sender(&sender).await?;
         if row.is_restored {
-            // Another site may have had this notice from the former cluster.
+            // Another site may already have received this DSN from the former cluster.
             readers = readers.and_then(NoticeRecipients::here);
         }
         Ok(Some(match (readers, how) {

@@ -455,7 +455,7 @@ async fn m13_the_sender_is_told_once_of_what_cannot_be_delivered_and_nobody_of_a
     ] {
         let (world, _) = with_names().await;
         enqueue(&world, sender, nobody);
-        // The answer of the group that takes the notice is lost, and the source does not hear that it is done.
+        // The reply of the group that stores the DSN is lost, and the source group does not learn that the delivery is done.
         for group in [ONE, TWO] {
             let clean = [None; 3];
             world
@@ -576,7 +576,7 @@ async fn m13_a_full_mailbox_gets_what_others_have_once_there_is_room_or_the_send
         };
         let mut delivery = transaction(world.now_ms());
         delivery.sender = Some("postmaster@a.org".to_owned());
-        // Over LMTP nobody is queued for being out of reach, and this is another matter.
+        // LMTP never queues mail for an unreachable group, but a full mailbox is a different case.
         delivery.may_queue = number == 1;
         store
             .deliver(body, &delivery, &[to(first.id(), first.group()), full])

@@ -1,7 +1,7 @@
 //! BINARY and BINARY.SIZE (RFC 3516, section 4.2): a part without its transfer encoding.
 //!
-//! A literal begins with its length, so a large section is decoded twice and never held. The whole message, and a part that has parts, are
-//! sent as they are stored.
+//! A literal begins with its length, so a large section is decoded twice instead of being buffered. The whole message, and a part
+//! with children, are sent as stored.
 
 use std::ops::Range;
 

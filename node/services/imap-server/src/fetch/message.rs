@@ -29,7 +29,7 @@ use crate::selection::seq_at;
 pub(super) struct Needs {
     /// Date, size and modseq.
     pub(super) row: bool,
-    /// Ids, and when it came into the mailbox.
+    /// The object ids and the save date.
     pub(super) cold_row: bool,
     /// The envelope.
     pub(super) envelope: bool,
@@ -74,7 +74,7 @@ impl Needs {
 
 /// Caches that a FETCH fills for later ones.
 pub(super) struct Caches<'a> {
-    /// If the only section is a choice of header fields.
+    /// The header field cache, if the only section is a list of header fields.
     pub(super) fields: Option<&'a FieldList>,
     pub(super) checkpoints: &'a mut Checkpoints,
 }
@@ -82,11 +82,11 @@ pub(super) struct Caches<'a> {
 /// The data read for a message, except its body.
 pub(super) struct MessageData<'a> {
     hot: &'a HotRow,
-    /// If it is needed.
+    /// The cold row, if needed.
     pub(super) cold: Option<&'a ColdRow>,
-    /// Ready to send, if it is needed.
+    /// The encoded ENVELOPE, if needed.
     envelope: Vec<u8>,
-    /// If its parts are needed.
+    /// The MIME structure, if its parts are needed.
     structure: Option<Structure>,
     /// The only section, if it is cached.
     pub(super) fields: Option<&'a [u8]>,
@@ -119,7 +119,7 @@ impl<'a> MessageData<'a> {
         if needs.structure() {
             let row = account.structure(summary).await?;
             if needs.envelope {
-                // About as long, so that it need not grow.
+                // The envelope is about as long as the row, so this avoids reallocation.
                 known.envelope.reserve(row.len());
                 StructureRow::append_envelope(&row, &mut known.envelope)?;
             }
@@ -136,7 +136,7 @@ impl<'a> MessageData<'a> {
     }
 }
 
-/// Writes an answer that needs no body.
+/// Writes a response that needs no body.
 pub(super) fn write_small(
     selected: &Selected,
     out: &mut BytesMut,
@@ -220,13 +220,13 @@ pub(super) async fn write(
             Err(error.into())
         }
         Err(Cut::Within(error)) => {
-            tracing::warn!(%error, "a message could not be read while it was sent");
+            tracing::warn!(%error, "failed to read a message while sending it");
             Err(End::Silent.into())
         }
     }
 }
 
-/// After [`Cut::Before`], the response is well-formed if any of it was sent.
+/// Writes the items. After [`SectionError::BeforeLiteral`], the response is well-formed if any of it was sent.
 async fn write_items(
     channel: &mut Channel,
     selected: &Selected,

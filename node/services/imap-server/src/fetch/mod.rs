@@ -146,7 +146,7 @@ impl Session {
     }
 }
 
-/// The answers of one FETCH.
+/// Writes the responses of one FETCH.
 struct Answers<'a> {
     channel: &'a mut Channel,
     selected: &'a Selected,
@@ -189,7 +189,7 @@ impl Answers<'_> {
         Ok(())
     }
 
-    /// `kept` has the header fields for each position, or is empty if the command has no section.
+    /// `cached` has the header fields for each position, or is empty if the command has no section.
     async fn write_rows(&mut self, positions: &[usize], needs: Needs, kept: &[Fields]) -> Result<(), Failure> {
         let (structure, mut kept) = (needs.structure(), kept.iter());
         let mut pages = Pages::new(&self.selected.view, positions);
@@ -236,7 +236,7 @@ impl Answers<'_> {
             };
             let fields = kept.and_then(|kept| kept.checked(&summary));
             if kept.is_some() && fields.is_none() {
-                tracing::warn!("header fields in memory failed their check and are read again");
+                tracing::warn!("cached header fields failed verification, reading them again");
                 Box::pin(self.write_messages(&[at])).await?;
                 continue;
             }
@@ -314,7 +314,7 @@ impl Answers<'_> {
         Ok(())
     }
 
-    /// A section of this message was sent.
+    /// Records that a section of this message was sent.
     fn note_sent(&mut self, at: usize) {
         let entry = self.selected.view.entries().get(at);
         let unseen = entry.filter(|entry| !entry.flags.contains(SystemFlags::SEEN));
@@ -384,7 +384,7 @@ fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
     batches
 }
 
-/// Boxed to keep the future small for other messages.
+/// Reads the details of a message's downgraded form. Boxed to keep the future small for other messages.
 async fn downgraded(view: &MailboxView, uid: Uid) -> Result<Details, StoreError> {
     Box::pin(view.account().downgraded(view.mailbox(), uid)).await
 }
@@ -432,7 +432,7 @@ async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec
     loaded
 }
 
-/// Every answer to UID FETCH has the UID, asked for or not (RFC 3501, section 6.4.8).
+/// Adds UID to the items of a UID FETCH, which must always return it (RFC 3501, section 6.4.8).
 fn require_uid(command: &mut Fetch) {
     if command.numbering == Numbering::Uid && !command.items.contains(&FetchItem::Uid) {
         command.items.insert(0, FetchItem::Uid);

@@ -1,4 +1,4 @@
-//! PREVIEW (RFC 8970). It is made at each FETCH from the beginning of one part, which is quick enough for LAZY too.
+//! PREVIEW (RFC 8970). Each FETCH computes it from the start of one part, which is fast enough for LAZY too.
 
 use mail_message::{Preview, Structure};
 use mailstore::StoreError;

@@ -8,7 +8,7 @@ use mail_message::{Structure, StructureReader, StructureRow};
 use mail_model::LogIndex;
 use mailstore::{Account, StoreError};
 
-/// Changes the stored `structure` of `body`, as far as `items` show it.
+/// Converts the stored `structure` of `body` to its IMAP4rev2 form, as far as `items` need it.
 pub(super) async fn adapt(
     structure: &mut Structure,
     account: &Account,

@@ -78,7 +78,8 @@ impl Session {
         has_grown && !self.items_of_new().is_empty()
     }
 
-    /// Sends the items of each new message that is not among `own` (section 5.2). No item sets `\Seen`: nobody has read anything.
+    /// Sends the items of each new message that is not in `own` (section 5.2). No item sets `\Seen`, since the user has not read
+    /// it.
     pub(super) async fn fetch_new(&mut self, own: &[Uid]) -> Result<(), Failure> {
         let selected = self.selected()?;
         let (entries, uid_next) = (selected.view.entries(), selected.view.uid_next());

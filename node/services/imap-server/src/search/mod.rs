@@ -60,7 +60,7 @@ impl Session {
         Ok(Done::new("that is all"))
     }
 
-    /// `found` has positions in the order of the answer.
+    /// Sends the result of SEARCH or SORT. `found` has the positions in response order.
     async fn report_found(
         &mut self,
         tag: &Tag,

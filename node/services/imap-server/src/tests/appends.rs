@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use super::super::limits::MULTIAPPEND_WITHIN;
 use super::harness::{Client, account, check, node_and_client};
 
-/// Nothing was appended, and the session goes on.
+/// Asserts that nothing was appended and that the session continues.
 async fn nothing_came(node: &TestNode, client: &mut Client) {
     client
         .run("C: z STATUS INBOX (MESSAGES UIDNEXT)\nS: * STATUS INBOX (MESSAGES 0 UIDNEXT 1)\nS: z OK that is all")

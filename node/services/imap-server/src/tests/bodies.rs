@@ -49,7 +49,7 @@ fn odd_messages() -> Vec<Vec<u8>> {
     odd
 }
 
-/// Messages of other programs, where a collection of them stands beside the workspace. What has a NUL cannot be appended.
+/// Messages from other software, if a corpus exists next to the workspace. Messages with a NUL cannot be appended.
 fn corpus(count: usize) -> Vec<Vec<u8>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
     let mut paths = Vec::new();

@@ -146,7 +146,7 @@ async fn idle_tells_what_happens_at_once() {
     let node = node_with_accounts(1).await;
     let elsewhere = OtherNode::of(&node);
     let mut idler = Client::selected(&node.services).await;
-    // It has not selected the mailbox, so nobody but the idler can have the message as recent.
+    // The other client has not selected the mailbox, so only the idling session can see the message as recent.
     let mut other = Client::logged_in(&elsewhere.services).await;
     run(
         &mut [&mut idler, &mut other],

@@ -7,7 +7,7 @@ use node_testing::{OtherNode, TestNode};
 
 use super::harness::{Client, at_the_highest_level, run};
 
-/// An INBOX whose UIDs 1 to 4 have MODSEQ 2 to 5 and are recent for nobody, and a client that has logged in at each of two nodes.
+/// An INBOX whose UIDs 1 to 4 have MODSEQ 2 to 5 and are not recent, and a logged-in client at each of two nodes.
 pub(super) struct Scene {
     _nodes: (TestNode, OtherNode, OtherNode),
     pub(super) cluster: Cluster,

@@ -1,4 +1,4 @@
-//! A client keeps a copy of a mailbox as RFC 7162, section 6, says. It leaves at any point and comes back at the other node.
+//! A client caches a mailbox as in RFC 7162, section 6. It disconnects at any point and reconnects at the other node.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! How many entries of the log a command takes.
+//! How many log entries a command writes.
 
 use node_testing::faults::{Fault, faulty_node};
 

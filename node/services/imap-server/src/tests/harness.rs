@@ -79,7 +79,7 @@ impl Client {
         client
     }
 
-    /// The same with the INBOX selected.
+    /// A client that has logged in as `user1` and selected the INBOX.
     pub(super) async fn selected(services: &TestServices) -> Self {
         let mut client = Self::logged_in(services).await;
         client.command("SELECT INBOX").await;
@@ -90,7 +90,7 @@ impl Client {
         self.try_send(octets).await.expect("the session reads");
     }
 
-    /// The same to a session that may have ended.
+    /// Like `send`, for a session that may have ended.
     pub(super) async fn try_send(&mut self, octets: &[u8]) -> std::io::Result<()> {
         self.writer.write_all(octets).await
     }
@@ -100,7 +100,7 @@ impl Client {
         self.patient_line(PATIENCE).await
     }
 
-    /// The same with a given timeout.
+    /// Like `line`, with a given timeout.
     pub(super) async fn patient_line(&mut self, patience: Duration) -> Option<String> {
         let mut line = Vec::new();
         let read = timeout(patience, self.reader.read_until(b'\n', &mut line)).await;
@@ -125,13 +125,13 @@ impl Client {
         lines
     }
 
-    /// The same, whatever the answer is.
+    /// Like `command`, but accepts any status.
     pub(super) async fn answer(&mut self, command: &str) -> Vec<String> {
         self.send(format!("tag {command}\r\n").as_bytes()).await;
         self.rest_of_answer().await
     }
 
-    /// The same as one text that shows every byte, also the ends of lines.
+    /// Like `answer`, but returns one string that shows every byte, including line endings.
     pub(super) async fn escaped_answer(&mut self, command: &str) -> String {
         self.send(format!("tag {command}\r\n").as_bytes()).await;
         let (mut answer, mut line_start) = (Vec::new(), 0);

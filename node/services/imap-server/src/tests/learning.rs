@@ -1,4 +1,4 @@
-//! What the filters learn from a person's moves.
+//! Training of the spam filters by a user's moves.
 
 use std::collections::HashMap;
 

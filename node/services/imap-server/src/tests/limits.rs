@@ -1,4 +1,4 @@
-//! Times and bounds of a session, and its end.
+//! Timeouts and limits of a session, and how it ends.
 
 use net::peer::Peer;
 use std::time::Duration;

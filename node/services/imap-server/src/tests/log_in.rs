@@ -1,4 +1,4 @@
-//! Greeting, capabilities, log-in and good-bye.
+//! Greeting, capabilities, login and logout.
 
 use cluster_directory::{DisableAccount, EnableAccount, SetCredentials};
 use mail_model::Secret;

@@ -278,7 +278,7 @@ async fn rfc5465_5_a_client_does_not_hear_what_it_has_done_unless_others_did_mor
         assert_eq!(scene.one.command(own).await.len(), 1, "{own}");
         scene.only(&[]).await;
     }
-    // The command of the other client comes between the command of this one and its look.
+    // The other client's command runs between this client's command and its check for changes.
     let group = scene.account.group();
     scene.cluster.groups.plan(group, [Some(Fault::Held)]);
     scene.one.send(b"a CREATE own\r\n").await;

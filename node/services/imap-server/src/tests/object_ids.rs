@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::harness::{at_the_highest_level, node_and_client};
 
-/// What stands in the parentheses behind `name`.
+/// The text in the parentheses after `name`.
 fn id(lines: &[String], name: &str) -> String {
     let text = lines.concat();
     let (_, rest) = text

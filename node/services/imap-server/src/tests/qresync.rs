@@ -19,7 +19,7 @@ impl Scene {
         scene
     }
 
-    /// What SELECT says of messages to a client that knows `known`.
+    /// The message updates that SELECT sends to a client whose QRESYNC state is `known`.
     async fn resync(&mut self, known: &str) -> Vec<String> {
         let inbox = self.account.mailbox(MailboxId(1), Freshness::Latest).await.unwrap();
         let select = format!("SELECT INBOX (QRESYNC ({} {known}))", inbox.info.uid_validity);
@@ -31,7 +31,7 @@ impl Scene {
     async fn pass(&self, time: Duration) {
         let group = self.account.group();
         self.cluster.pass(group, time);
-        // A tombstone gives up its body first.
+        // A tombstone releases its body first.
         for _ in 0..2 {
             self.cluster.sweep(group).await;
         }

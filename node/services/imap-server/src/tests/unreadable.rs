@@ -1,4 +1,5 @@
-//! A message of which no replica has some piece: it is named, no byte of it is invented, and the session goes on (DESIGN P3).
+//! A message with a piece that no replica has: it is reported, none of its bytes are fabricated, and the session continues
+//! (DESIGN P3).
 
 use mail_model::Uid;
 use node_testing::faults::{FaultyNode, faulty_node};

@@ -85,7 +85,7 @@ pub(super) async fn place(
         let name = Domain::new(&authorization.identifier().to_string())?;
         let by_dns = is_in_zone(&name);
         let offered = authorization.challenge(kind(by_dns));
-        let offered = offered.with_context(|| format!("the CA offers no challenge that the cluster has for {name}"))?;
+        let offered = offered.with_context(|| format!("the CA offers no supported challenge type for {name}"))?;
         let proof = offered.key_authorization();
         challenges.push(match by_dns {
             true => Challenge::Dns {
@@ -159,7 +159,7 @@ fn kind(by_dns: bool) -> ChallengeType {
 async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<OrderError> {
     let mut setback = match &order.state().error {
         Some(problem) => of_problem(problem, names),
-        None => OrderError::ending("the CA has ended the order"),
+        None => OrderError::ending("the CA marked the order as invalid"),
     };
     setback.is_final = true;
     let mut authorizations = order.authorizations();
@@ -222,7 +222,7 @@ fn of_problem(problem: &Problem, names: &[Domain]) -> OrderError {
 
 fn said(detail: Option<&str>, kind: Option<&str>) -> String {
     let kind = kind.map_or("an error", |kind| kind.trim_start_matches(PROBLEM));
-    format!("the CA says {kind}: {}", detail.unwrap_or("it gives no reason"))
+    format!("the CA reported {kind}: {}", detail.unwrap_or("no details given"))
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Certificates that the cluster orders and renews by ACME (RFC 8555). `docs/developer/acme.md` has the states.
 //!
 //! On the leader of the system group, `plan` decides and `orderer` acts: `names` lists the names to cover, `ca` talks to the CA
-//! over `transport`, and `renewal` asks it when to renew. On every node, `follower` reads the directory, `kept` stores the
+//! over `transport`, and `renewal` asks it when to renew. On every node, `follower` reads the directory, `cache` stores the
 //! certificates, `challenges` answers the CA, and `report` informs administrators.
 //!
 //! Invariants

@@ -197,7 +197,7 @@ impl<'a> Round<'a> {
         }
         let mut setback = match self.ask_ca(order, talk, advice).await {
             Ok(Some(step)) => return self.record(order, step, advice).await,
-            Ok(None) if age >= ISSUED_WITHIN => OrderError::ending("the CA does not finish the order"),
+            Ok(None) if age >= ISSUED_WITHIN => OrderError::ending("timed out waiting for the CA to complete the order"),
             Ok(None) => {
                 talk.errors = 0;
                 return Ok((age / 4).clamp(ORDER_POLL_MIN, ORDER_POLL_MAX));
@@ -287,7 +287,7 @@ impl<'a> Round<'a> {
         let key = self
             .wrappers
             .open_key(&account.key)
-            .context("the key of the account is lost")?;
+            .context("failed to unwrap the ACME account key")?;
         ca::sign_in(transport, &account.authority, &account.url, key).await
     }
 
@@ -342,7 +342,7 @@ impl<'a> Round<'a> {
     async fn record(&self, order: &Order, step: OrderStep, advice: &RenewalAdvice) -> anyhow::Result<Duration> {
         let step = match self.take(step.clone()).await {
             Err(ChangeError::Rejected(rejection)) if rejection != Rejection::OrderChanged => {
-                let setback = OrderError::ending(format!("the directory refuses what the CA has sent: {rejection}"));
+                let setback = OrderError::ending(format!("the directory rejected the CA's response: {rejection}"));
                 let failed = self.planner(advice).failed(&order.names, &setback);
                 self.take(failed.clone()).await.map(|()| failed)
             }

@@ -78,7 +78,7 @@ pub(super) struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    /// Earlier bundles come first. `leads` records which optional names are known to resolve to the cluster, or not to.
+    /// Earlier bundles come first. `resolves_here` records which optional names are known to resolve to the cluster, or not to.
     pub(super) fn next(&self, bundles: &[Bundle], leads: &BTreeMap<Domain, bool>) -> Next {
         let wanted: BTreeSet<&Domain> = bundles.iter().flat_map(|bundle| &bundle.names).collect();
         let mut unwanted = self.records.keys().filter(|name| !wanted.contains(name));

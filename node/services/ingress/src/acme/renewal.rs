@@ -113,15 +113,15 @@ async fn ask<F: Future<Output = anyhow::Result<(HeaderMap, Bytes)>>>(
     let Some(url) = directory["renewalInfo"].as_str() else {
         return Ok((None, None));
     };
-    let id = identifier(&certificate.chain).context("the certificate names no key of its issuer")?;
+    let id = identifier(&certificate.chain).context("the certificate has no authority key identifier")?;
     let (headers, body) = get(format!("{}/{id}", url.trim_end_matches('/'))).await?;
     let info: Value = serde_json::from_slice(&body)?;
     let time = |name: &str| {
         let time: jiff::Timestamp = info["suggestedWindow"][name].as_str()?.parse().ok()?;
         u64::try_from(time.as_millisecond()).ok()
     };
-    let (start, end) = time("start").zip(time("end")).context("its answer has no window")?;
-    ensure!(start < end, "its window is empty");
+    let (start, end) = time("start").zip(time("end")).context("the response has no suggested window")?;
+    ensure!(start < end, "the suggested window is empty");
     let wait = headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok());
     Ok((
         Some(start..end),

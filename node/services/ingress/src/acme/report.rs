@@ -12,7 +12,7 @@ use node_base::clock::now_ms;
 use super::Acme;
 use super::limits::{OVERDUE_AFTER, TROUBLED_NAMES_MAX};
 
-const OVERDUE: &str = "it is due, and nobody orders it: does the node that leads group 0 have this name and [acme] in its \
+const OVERDUE: &str = "the certificate is due, but no node is ordering it: does the node that leads group 0 have this name and [acme] in its \
                        cluster file?";
 const LEVEL_TOO_LOW: &str =
     "the cluster orders certificates from level 6 on: holdfast upgrade status says how to get there";
@@ -78,7 +78,7 @@ fn row(name: &Domain, record: &NameRecord, orders: &Orders, now_ms: u64) -> Cert
     }
 }
 
-/// A cluster that was down had no chance to order.
+/// Whether a certificate has been due for too long. Only uptime counts, because a cluster that was down could not order.
 fn is_overdue(record: &NameRecord, uptime: Duration, now_ms: u64) -> bool {
     let renew_ms = record.certificate.as_ref().map_or(0, |old| old.renew_ms);
     uptime.min(Duration::from_millis(now_ms.saturating_sub(renew_ms))) >= OVERDUE_AFTER

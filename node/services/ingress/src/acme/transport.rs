@@ -49,7 +49,7 @@ impl Transport {
         // The error page of a proxy or another web server would otherwise be reported as bad JSON.
         anyhow::ensure!(
             head.status.is_success() || body.trim_ascii_start().starts_with(b"{"),
-            "it answers {}",
+            "the server returned status {}",
             head.status
         );
         Ok(Response::from_parts(head, Full::new(body)))
@@ -64,8 +64,8 @@ impl HttpClient for Transport {
         let (transport, url) = (self.clone(), request.uri().clone());
         Box::pin(async move {
             let response = timeout(CA_ANSWERS_WITHIN, transport.exchange(request)).await;
-            let response = response.unwrap_or_else(|_| Err(anyhow!("it does not answer in time")));
-            let failed = |error| Error::Other(format!("ask {url}: {error:#}").into());
+            let response = response.unwrap_or_else(|_| Err(anyhow!("timed out waiting for the response")));
+            let failed = |error| Error::Other(format!("request to {url} failed: {error:#}").into());
             response.map(BytesResponse::from).map_err(failed)
         })
     }

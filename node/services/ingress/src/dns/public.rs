@@ -57,7 +57,7 @@ impl Worker for Publisher {
 impl Publisher {
     async fn publish(&self) -> anyhow::Result<()> {
         let Self(local, directory) = self;
-        let own = local.config.node(&local.name).context("the cluster file lacks it")?;
+        let own = local.config.node(&local.name).context("this node is not in the cluster file")?;
         let mut addresses = own.public_addresses.clone();
         if addresses.is_empty() {
             // If the lookup fails, the directory keeps the old addresses.
@@ -71,7 +71,7 @@ impl Publisher {
             .map(|(listener, at)| (listener.standard_port(), at.port))
             .collect();
         let public = Public { addresses, ports };
-        let topology = directory.topology(Read::Local).await?.context("it is not founded")?;
+        let topology = directory.topology(Read::Local).await?.context("the directory is not bootstrapped")?;
         let is_entered = |info: &NodeInfo| info.id == local.id && info.record.public.as_ref() == Some(&public);
         if topology.nodes.iter().any(is_entered) {
             return Ok(());
@@ -79,7 +79,7 @@ impl Publisher {
         if public.addresses.is_empty() && local.config.service.zone.is_some() {
             tracing::warn!(
                 host = own.host,
-                "the zone leaves this node out: its host has no address for clients; set public_addresses"
+                "this node is omitted from the zone: its host has no address that clients can use; set public_addresses"
             );
         }
         directory.change(SetPublic { node: local.id, public }).await?;

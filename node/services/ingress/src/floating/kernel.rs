@@ -68,13 +68,13 @@ impl Kernel {
             let is_own = own.address.and_then(ip) == Some(*address);
             ensure!(
                 !is_own,
-                "{name} has {address} for good; take it out of the machine's configuration"
+                "{name} has {address} as a permanent address; remove it from the machine's configuration"
             );
             ensure!(own.flags.contains(InterfaceFlags::IFF_RUNNING), "{name} has no link");
             let mut entries = all.iter().filter(|entry| entry.interface_name == name);
             let link = entries.find_map(|entry| entry.address?.as_link_addr().copied());
             let link = link.filter(|link| link.hatype() == nix::libc::ARPHRD_ETHER);
-            let link = link.with_context(|| format!("{name} is no Ethernet interface"))?;
+            let link = link.with_context(|| format!("{name} is not an Ethernet interface"))?;
             Ok(Placed {
                 address: *address,
                 link,
@@ -87,9 +87,10 @@ impl Kernel {
     pub(super) async fn add(&self, place: &Placed, until: Instant) -> anyhow::Result<()> {
         let mut lifetime = CacheInfo::default();
         lifetime.ifa_valid = until.saturating_duration_since(Instant::now()).as_secs().try_into()?;
-        ensure!(lifetime.ifa_valid > 0, "the directory has answered too slowly");
+        ensure!(lifetime.ifa_valid > 0, "the lease expired before the directory answered");
         let mut request = self.request(place.address, place.link.ifindex().try_into()?).replace();
-        // The turn rules out a duplicate, and duplicate address detection would take a second.
+        // Only the current holder adds the address, so there is no duplicate, and duplicate address detection would take a
+        // second.
         let flags = AddressAttribute::Flags(AddressFlags::Nodad | AddressFlags::Noprefixroute);
         request
             .message_mut()

@@ -55,7 +55,7 @@ impl Orphans {
         }
     }
 
-    /// Prompts the clients. `renewals` counts how often this node has renewed the addresses since it took them.
+    /// Sends probes to the clients. `renewals` counts how often this node has renewed the addresses since it took them.
     pub(super) fn prompt(&self, renewals: u64) {
         let known = self.known().clone();
         if known.is_empty() {
@@ -75,7 +75,7 @@ impl Orphans {
 
     async fn list_of(&self, holder: NodeId) -> anyhow::Result<Vec<FloatingConnection>> {
         let cluster = self.local.cluster();
-        let node = cluster.node(&self.local.names.node(holder)).context("it is unknown")?;
+        let node = cluster.node(&self.local.names.node(holder)).context("the holder is not a known node")?;
         timeout(CONTACT_WITHIN, Box::pin(self.calls.ask(node, &ListFloating {}))).await?
     }
 

@@ -14,7 +14,7 @@ pub(super) enum Fitness {
     Willing,
     /// The node is drained or has no shelf in use. It still serves clients, so it is better than no holder.
     Reluctant,
-    /// Clients would not reach it there.
+    /// Clients could not reach the addresses on this node.
     Unable,
 }
 

@@ -49,7 +49,7 @@ pub(super) enum Test {
     Larger(u64),
     Smaller(u64),
     Subject(TextMatch),
-    /// With its number in [`Criteria::fields`], for lists of which the envelope has a part only.
+    /// Includes its index in [`Criteria::fields`], which is used if the envelope has only part of the list.
     Address(AddressField, TextMatch, usize),
     /// By its number in [`Criteria::fields`].
     Field(usize),
@@ -132,7 +132,7 @@ impl Criteria {
 
     fn text(&mut self, scope: SearchScope, text: &str) -> Result<Test, LimitExceeded> {
         check_len(text)?;
-        // It is in every message, also in one without text.
+        // The empty string matches every message, even one without text.
         if text.is_empty() {
             return Ok(Test::All);
         }

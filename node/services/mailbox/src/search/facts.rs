@@ -15,7 +15,7 @@ pub(super) struct Facts<'a> {
     entry: ViewEntry<'a>,
     recent: bool,
     hot: Option<&'a HotRow>,
-    /// With the zone in which the save date is compared.
+    /// The cold row, and the time zone in which the save date is compared.
     cold: Option<(&'a ColdRow, &'a ClusterZone)>,
     structure: Option<&'a Structure>,
     strings: Option<&'a Strings>,
@@ -23,9 +23,9 @@ pub(super) struct Facts<'a> {
 
 /// Which strings were found in a message.
 pub(super) struct Strings {
-    /// Of the criteria's strings.
+    /// One result for each of the criteria's strings.
     pub(super) texts: Vec<bool>,
-    /// Of its fields.
+    /// One result for each of the criteria's header fields.
     pub(super) fields: Vec<bool>,
 }
 
@@ -61,7 +61,7 @@ impl<'a> Facts<'a> {
         Self { strings, ..self }
     }
 
-    /// Whether `test` holds. `None` if that is not known yet.
+    /// Evaluates `test`. Returns `None` if the result is not known yet.
     pub(super) fn hold(&self, test: &Test) -> Option<bool> {
         match test {
             Test::All => Some(true),
@@ -120,7 +120,7 @@ fn found(found: &[bool], number: usize) -> bool {
 
 fn in_subject(structure: &Structure, text: &TextMatch) -> bool {
     let subject = structure.envelope().and_then(|envelope| envelope.subject.as_ref());
-    // An empty text asks for the field alone.
+    // An empty string matches if the field is present.
     subject.is_some_and(|subject| text.clone().push(&decode_text(subject)))
 }
 

@@ -1,4 +1,5 @@
-//! What threading needs of a message, as bytes: two dates, a byte of marks, then the keys of its subject, its id and its references.
+//! The data that threading needs of a message, as bytes: two dates, a flags byte, then the keys of its subject, its id and its
+//! references.
 
 use mail_message::{collation_key, is_reply_or_forward};
 use mail_model::Threading;

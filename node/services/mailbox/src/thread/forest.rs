@@ -16,7 +16,7 @@ pub(super) struct Mail {
     pub(super) date: i64,
     /// Its INTERNALDATE.
     pub(super) received: i64,
-    /// In the view. It decides between equal dates.
+    /// Its position in the view, which breaks ties between equal dates.
     pub(super) position: u32,
     /// The hash of its base subject, unless that is empty.
     pub(super) subject: Option<ThreadKey>,
@@ -114,7 +114,7 @@ impl Forest {
         self.sort();
     }
 
-    /// Returns the root of both.
+    /// Merges two threads and returns the resulting root.
     fn merge(&mut self, taker: usize, other: usize) -> usize {
         let taken = match (self.mails[taker], self.mails[other]) {
             (_, None) => std::mem::take(&mut self.children[other]),

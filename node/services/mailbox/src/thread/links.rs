@@ -1,4 +1,4 @@
-//! Which message answers which: step 1 of REFERENCES (RFC 5256, section 3), and the first half of step 3.
+//! Links replies to their parents: step 1 of REFERENCES (RFC 5256, section 3), and the first half of step 3.
 //!
 //! Invariant: parents make no loop.
 
@@ -82,7 +82,7 @@ impl Links {
 
     fn may_be_above(&mut self, upper: usize, mut node: usize) -> bool {
         while node != upper {
-            // Most messages come before their answers. So the usual link takes no step, however deep its thread is.
+            // Most messages precede their replies, so the usual link takes no step, however deep its thread is.
             let Some(parent) = self.nodes[node].parent.filter(|_| self.nodes[upper].has_had_children) else {
                 return false;
             };
@@ -105,7 +105,7 @@ impl Links {
         all.map(parent_of).collect()
     }
 
-    /// `node`, or what takes its children if its message is missing.
+    /// Returns `node`, or the ancestor that adopts its children if its message is missing.
     fn shown_for(&mut self, node: usize) -> usize {
         let mut shown = node;
         while let Node {
@@ -116,7 +116,7 @@ impl Links {
         {
             shown = parent;
         }
-        // The next walk along these nodes takes one step.
+        // Compress the path, so that the next walk takes one step.
         let mut passed = node;
         while passed != shown {
             passed = self.nodes[passed].parent.replace(shown).unwrap_or(shown);

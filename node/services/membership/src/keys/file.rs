@@ -28,9 +28,9 @@ pub(super) fn read(dir: &Path) -> anyhow::Result<Option<Keys>> {
     };
     let chain: Vec<_> = CertificateDer::pem_slice_iter(&text).collect::<Result<_, _>>()?;
     let mut keys = PrivateKeyDer::pem_slice_iter(&text);
-    let key = keys.next().context("it has no key")??;
+    let key = keys.next().context("the file contains no private key")??;
     let keys = Keys::new(chain, key, keys.next().transpose()?)?;
-    ensure!(keys.lineage().is_unbroken(), "a certificate in it is damaged");
+    ensure!(keys.lineage().is_unbroken(), "a certificate in the file is damaged");
     Ok(Some(keys))
 }
 

@@ -10,7 +10,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use super::own::Keys;
 use super::seal::{Opener, Recipients, Seal};
 
-/// Returns the commands that give `heir` the secret. The key of the former CA (PKCS #8) decrypts it.
+/// Returns the commands that give `new_cluster` the secret. The key of the former CA (PKCS #8) decrypts it.
 ///
 /// The commands register the keys of all nodes first. An envelope for an unregistered key would count as a leak, and every
 /// certificate and DKIM key would be replaced.
@@ -21,7 +21,7 @@ pub fn inherit(
 ) -> anyhow::Result<Vec<DirectoryCommand>> {
     let name = SecretName::CertificateKeys;
     let content = Seal::new(former, name, Vec::new()).recover(secret, authority);
-    let content = content.context("the recovery key does not open the keys of certificates and DKIM")?;
+    let content = content.context("the recovery key cannot decrypt the certificate and DKIM keys")?;
     let (mut commands, mut to) = (Vec::new(), Recipients::new());
     for (certificate, key) in &heir.nodes {
         let chain = vec![CertificateDer::from_pem_slice(certificate.as_bytes())?];

@@ -1,6 +1,7 @@
 //! The key of this node, and the secrets of the cluster that are sealed to it. `docs/developer/keys.md` has the states.
 //!
-//! `plan` decides, `keeper` acts. `own` holds the key, `file` stores it, `seal`, `tickets` and `wrappers` encrypt.
+//! `plan` decides, and `crate::key_rotation` acts. `own` holds the key, `file` stores it, `seal`, `tickets` and `wrappers`
+//! encrypt.
 //!
 //! Invariants
 //! - A key is durable before any peer or the directory sees it.

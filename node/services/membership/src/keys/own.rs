@@ -39,7 +39,7 @@ impl Keys {
         former: Option<PrivateKeyDer<'static>>,
     ) -> anyhow::Result<Self> {
         let renewals = Lineage::of(&chain)
-            .context("it has no certificate of a node")?
+            .context("the chain contains no node certificate")?
             .renewals();
         chain.truncate(renewals as usize + 1);
         let shown = Arc::new(CertifiedKey::from_der(chain, key.clone_key(), &default_provider())?);
@@ -90,7 +90,7 @@ impl Keys {
         let chain = [&[params.signed_by(&next, &issuer)?.into()], self.chain()].concat();
         let key = PrivateKeyDer::Pkcs8(next.serialize_der().into());
         let keys = Self::new(chain, key, Some(self.key.clone_key()))?;
-        ensure!(keys.lineage().is_unbroken(), "its key is not one of P-256");
+        ensure!(keys.lineage().is_unbroken(), "the node key is not a P-256 key");
         Ok(keys)
     }
 

@@ -108,7 +108,8 @@ pub(crate) enum SecretStep {
     Replace,
 }
 
-/// Decides the next step. A lasting secret is replaced only when no other node can open it, however long that node is away.
+/// Decides the next step. An irreplaceable secret is replaced only when no other node can open it, however long that node is
+/// down.
 pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, outlook: SecretContext<'_>) -> SecretStep {
     let SecretContext { own, dead, waited, .. } = outlook;
     let is_sealer = sealer(keyring.secret.as_ref(), to, dead) == Some(own);

@@ -380,7 +380,7 @@ fn a_node_that_can_open_the_secret_seals_it_anew_and_replaces_it_after_a_removal
     );
 }
 
-/// What each of these members does with a lasting secret.
+/// Returns the step of each of these members for an irreplaceable secret.
 fn secret_steps(ca: &Ca, secret: &SealedSecret, members: &[&Member], dead: &[u8], waited: Duration) -> Vec<SecretStep> {
     let (mut ring, dead) = (keyring(members), BTreeSet::from_iter(dead.iter().copied().map(id)));
     ring.secret = Some(secret.clone());

@@ -26,7 +26,7 @@ fn periods(made_ms: u64, now_ms: u64) -> u64 {
 
 /// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
 ///
-/// New keys cost each client one full handshake and no more. So nobody waits for a node that could open the old ones.
+/// New keys cost each client only one full handshake, so the cluster does not wait for a node that could open the old ones.
 pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
     let kept = match old.map(|(fit, content, made_ms)| (fit, periods(made_ms, now_ms), content, made_ms)) {
         None | Some((Fit::Leaked, ..) | (_, 2.., ..)) => &[][..],

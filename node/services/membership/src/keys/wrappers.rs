@@ -1,11 +1,11 @@
 //! The keys that encrypt the private keys of ordered certificates, of the ACME account, and of DKIM.
 //!
-//! The secret is the present key, followed by former ones. A wrapped key is the mark of its wrapper, a random nonce and the cipher
-//! text (AES-256-GCM).
+//! The secret is the current key, followed by former ones. A wrapped key is the id of its wrapping key, a random nonce and the
+//! cipher text (AES-256-GCM).
 //!
 //! Invariants
-//! - Only the present key wraps. No removed node has seen it.
-//! - Former keys still unwrap, so certificates stay in use until their successors are there.
+//! - Only the current key wraps. No removed node has seen it.
+//! - Former keys still unwrap, so certificates stay in use until they are replaced.
 
 use anyhow::Context;
 use aws_lc_rs::aead::{AES_256_GCM, Aad, NONCE_LEN, Nonce, RandomizedNonceKey};
@@ -19,7 +19,7 @@ use crate::limits::WRAPPERS_KEPT;
 
 const KEY_LEN: usize = 32;
 const MARK_LEN: usize = 8;
-/// The key derivation context for the mark of a wrapper.
+/// The key derivation context for the id of a wrapping key.
 const CONTEXT: &str = "holdfast 2026-12 mark of a key that wraps keys";
 
 /// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
@@ -51,7 +51,7 @@ impl Wrappers {
 
     /// Encrypts a private key.
     pub fn wrap(&self, private: &[u8]) -> anyhow::Result<Vec<u8>> {
-        let wrapper = self.0.get(..KEY_LEN).context("the secret has no key")?;
+        let wrapper = self.0.get(..KEY_LEN).context("the secret contains no wrapping key")?;
         let mut text = private.to_vec();
         let cipher = RandomizedNonceKey::new(&AES_256_GCM, wrapper)?;
         let nonce = cipher.seal_in_place_append_tag(Aad::empty(), &mut text)?;
@@ -68,7 +68,7 @@ impl Wrappers {
         Some(private.ok()?.to_vec())
     }
 
-    /// Whether the present key has wrapped it. Any other private key is lost, or known to a node that was removed.
+    /// Whether the current wrapping key has wrapped this key. Any other private key is lost, or known to a node that was removed.
     pub fn is_present(&self, wrapped: &[u8]) -> bool {
         let wrapper = self.0.get(..KEY_LEN);
         wrapper.is_some_and(|wrapper| wrapped.starts_with(&mark(wrapper)))

@@ -37,7 +37,7 @@ impl Introducer {
             if let Some(ChangeError::Rejected(_)) = error.downcast_ref() {
                 return tracing::error!(
                     %error,
-                    "the directory refuses the description of this node; if another node or shelf has taken its name, \
+                    "the directory rejected the registration of this node; if another node or shelf has taken its name, \
                      stop this node, remove the other one, and start this node again"
                 );
             }
@@ -49,7 +49,7 @@ impl Introducer {
     async fn introduce(&self) -> anyhow::Result<()> {
         let Self(machines, directory) = self;
         let (node, own, inventory) = (machines.id, &machines.own, machines.now());
-        let topology = directory.topology(Read::Fresh).await?.context("it is not founded")?;
+        let topology = directory.topology(Read::Fresh).await?.context("the directory is not bootstrapped")?;
         let address = address(NodeEndpoint::of(own));
         let shelves = unlisted_shelves(machines.own_entry(&inventory), &topology);
         let Some(info) = topology.nodes.iter().find(|info| info.id == node) else {

@@ -220,9 +220,9 @@ impl Machines {
                 let peer = self.names.node(peer);
                 let what = match why {
                     Refusal::Removed => "this node is removed",
-                    Refusal::FormerKey => "the key of this node no longer counts",
+                    Refusal::FormerKey => "the key of this node is no longer valid",
                 };
-                tracing::warn!(%peer, "a peer says that {what}; it runs while another peer answers");
+                tracing::warn!(%peer, "a peer reports that {what}; this node keeps running while another peer answers");
             }
         }
     }

@@ -8,7 +8,8 @@ use cluster_config::{FormerNode, Inventory, NodeEndpoint, NodeEntry, ShelfEntry}
 use cluster_directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
 use mail_model::NodeId;
 
-/// Builds an inventory from the topology. `founded` supplies the order, and the labels that no node has registered yet.
+/// Builds an inventory from the topology. `initial`, the inventory at bootstrap, supplies the order, and the labels that no node
+/// has registered yet.
 pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
     let mut shelves: HashMap<NodeId, Vec<&ShelfInfo>> = HashMap::new();
     for info in &topology.shelves {

@@ -1,4 +1,4 @@
-//! Periodically checks that the node still has permission to use a shelf. The keeper handles a shelf that fails the check.
+//! Periodically checks that the node still has permission to use a shelf. The supervisor handles a shelf that fails the check.
 
 use shelf::{Shelf, ShelfError};
 use tokio::time::sleep;

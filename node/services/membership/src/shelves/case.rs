@@ -26,7 +26,7 @@ struct Anew {
 }
 
 impl Case {
-    /// Starts the history of a shelf that was healthy at time `well`.
+    /// Starts the history of a shelf that was healthy at time `healthy_at`.
     fn since(well: SystemTime) -> Self {
         let since = Some(well);
         Self {

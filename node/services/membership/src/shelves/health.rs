@@ -2,7 +2,7 @@
 //! and returns the next action.
 //!
 //! Invariants
-//! - A shelf is reopened only after all handles to the previous open are released: [`Action::Look`] follows only
+//! - A shelf is reopened only after all handles to the previous open are released: [`Action::Examine`] follows only
 //!   [`Event::Released`], or a state in which nothing was open.
 //! - After a fault, a shelf leads no group until its probation expires or an administrator ends it. The probation grows with each
 //!   relapse.
@@ -114,7 +114,7 @@ pub(super) enum Action {
     /// Examine the shelf, and open it if it is sound or if [`Health::may_reinitialize`]. Ends with [`Event::Opened`] or
     /// [`Event::NotOpened`].
     Look,
-    /// Ask the directory to retire its replicas. Ends with [`Event::GivenUp`] or [`Event::Kept`].
+    /// Ask the directory to retire its replicas. Ends with [`Event::GivenUp`] or [`Event::RetireRefused`].
     GiveUp,
 }
 
@@ -504,7 +504,7 @@ mod tests {
         prop_oneof![events.prop_map(Happens::Event), finding.prop_map(Happens::Done)]
     }
 
-    /// A model of the keeper: what is open, and the action in progress.
+    /// A model of the supervisor: what is open, and the action in progress.
     struct Kept {
         health: Health,
         doing: Option<Action>,

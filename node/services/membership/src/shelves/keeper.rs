@@ -1,7 +1,7 @@
 //! The task that owns one shelf. Only it opens and closes the shelf. It monitors the shelf, and [`Health`] decides what to do.
 //!
 //! Invariants
-//! - The keeper never blocks on a disk. Operations that may hang run in separate tasks and threads, one at a time. Other code
+//! - The supervisor never blocks on a disk. Operations that may hang run in separate tasks and threads, one at a time. Other code
 //!   reads the published status.
 //! - Every status change is reported: to the groups at once, and to the journal with its reasons.
 
@@ -58,7 +58,7 @@ pub struct ShelfSnapshot {
     pub(super) opened: Option<Shelf>,
 }
 
-/// A command to a keeper.
+/// A command to a shelf's supervisor.
 pub(super) enum Order {
     /// Examine the shelf now, if it is not in use. Acknowledged when the examination starts.
     Look(oneshot::Sender<()>),
@@ -75,7 +75,7 @@ enum Done {
     GivenUp(Result<(), String>),
 }
 
-/// An input that wakes the keeper.
+/// An input that wakes the supervisor.
 enum KeeperInput {
     Done(Done),
     Space(Option<Space>),
@@ -120,7 +120,7 @@ impl ShelfSnapshot {
     }
 }
 
-/// The state of the keeper's loop.
+/// The state of the supervisor's loop.
 struct KeeperState {
     doing: Option<JoinHandle<Done>>,
     /// When the current action began.
@@ -467,7 +467,7 @@ impl Keeper {
     }
 }
 
-/// Retires the replicas of a shelf. A panic counts as a refusal, so the keeper retries.
+/// Retires the replicas of a shelf. A panic counts as a refusal, so the supervisor retries.
 fn give_up(retire: &Retire, shelf: ShelfId) -> JoinHandle<Done> {
     let retiring = tokio::spawn(retire(shelf));
     tokio::spawn(async move { Done::GivenUp(retiring.await.unwrap_or_else(|error| Err(error.to_string()))) })

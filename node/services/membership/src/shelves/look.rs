@@ -86,8 +86,8 @@ pub(super) struct ShelfOpener {
 }
 
 impl ShelfOpener {
-    /// Opens the shelf and starts its replicas. `anew` allows reinitializing a damaged shelf. Has no timeout. Adds the findings
-    /// to `case`.
+    /// Opens the shelf and starts its replicas. `may_reinitialize` allows reinitializing a damaged shelf. Has no timeout. Adds
+    /// the findings to `history`.
     pub(super) async fn look(
         self,
         config: ShelfConfig,

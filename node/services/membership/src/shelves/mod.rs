@@ -1,5 +1,5 @@
-//! The shelves of this node. Each has a [`keeper`] that opens and closes it, following the table in `docs/developer/shelves.md`
-//! ([`health`]). Other code uses the handles defined here.
+//! The shelves of this node. Each has a [`supervisor`] that opens and closes it, following the table in
+//! `docs/developer/shelves.md` ([`health`]). Other code uses the handles defined here.
 //!
 //! Invariants
 //! - A shelf that is missing, foreign, damaged or doubtful is not modified; the others continue (P4).
@@ -93,7 +93,7 @@ pub struct ShelfHandle {
     replacing: Semaphore,
 }
 
-/// Spawns the keeper of a shelf.
+/// Spawns the supervisor of a shelf.
 fn keep(to_keep: ShelfSpec, common: &Common, standing: &Arc<Standing>) -> ShelfHandle {
     let ShelfSpec { id, config } = to_keep;
     let (picture, shown) = watch::channel(ShelfSnapshot::starting());
@@ -138,7 +138,7 @@ fn keep(to_keep: ShelfSpec, common: &Common, standing: &Arc<Standing>) -> ShelfH
 pub async fn await_first_open(shelves: &Shelves, within: Duration) {
     let looks = shelves.iter().map(|shelf| async move {
         let mut picture = shelf.picture.clone();
-        // A keeper ends with the process only.
+        // A supervisor ends with the process only.
         let _ = picture.wait_for(|picture| picture.state != State::Starting).await;
     });
     if timeout(within, join_all(looks)).await.is_err() {
@@ -247,7 +247,7 @@ impl ShelfHandle {
     async fn order(&self, order: fn(oneshot::Sender<()>) -> Order) {
         let (done, is_done) = oneshot::channel();
         if self.orders.send(order(done)).await.is_ok() {
-            // A keeper that has ended has nothing left to do.
+            // A supervisor that has exited has nothing left to do.
             let _ = is_done.await;
         }
     }

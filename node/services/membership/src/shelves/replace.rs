@@ -31,7 +31,7 @@ impl ShelfHandle {
 }
 
 impl Replacement<'_> {
-    /// Marks the shelf's directory for a new shelf. The keeper creates it at its next examination.
+    /// Marks the shelf's directory for a new shelf. The supervisor creates it at its next examination.
     pub async fn reserve(self) -> anyhow::Result<()> {
         let (label, dir) = (ShelfLabel::new(&self.shelf.name, 0), self.shelf.config.dir.clone());
         Ok(spawn_blocking(move || shelf::reserve(&label, &dir)).await??)

@@ -82,8 +82,8 @@ pub(super) async fn run(
                 tell(&report);
                 scrubs.note(&report);
             }
-            // The keeper handles a failed shelf.
-            Err(error) => return tracing::info!(%error, "a scrub has ended early"),
+            // The supervisor handles a failed shelf.
+            Err(error) => return tracing::info!(%error, "scrub was interrupted"),
         }
     }
 }

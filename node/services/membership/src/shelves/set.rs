@@ -72,7 +72,7 @@ impl Shelves {
             replicator.end_replicas_on(shelf.id).await;
             shelf.order(Order::End).await;
             self.kept.send_modify(|kept| kept.retain(|other| other.id != shelf.id));
-            tracing::info!(shelf = %shelf.name, "the shelf is removed, and closed");
+            tracing::info!(shelf = %shelf.name, "closed a removed shelf");
         }
         before.extend(kept);
         for shelf in before.difference(wanted) {

@@ -9,7 +9,7 @@ use replication::Room;
 
 use super::health::State;
 
-/// The shelf states that the groups see. Shared by the keepers of all shelves.
+/// The shelf states that the groups see. Shared by the supervisors of all shelves.
 pub(super) struct Standing {
     replicator: NodeReplicator,
     shelves: Mutex<BTreeMap<ShelfId, ShelfCondition>>,

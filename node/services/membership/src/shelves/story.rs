@@ -201,7 +201,7 @@ pub fn explain(picture: &ShelfSnapshot, now: Instant) -> Explanation {
                 advice_after(trouble),
             ),
             Some(_) => (
-                "It is in use. Damage was found on it within the last day. Nobody was served a wrong byte.",
+                "It is in use. Damage was found on it within the last day. No corrupt data was served.",
                 "Good copies from other shelves replace damaged pieces of messages. holdfast events shows what was replaced.",
                 advice_after(trouble),
             ),
@@ -248,7 +248,7 @@ pub fn explain(picture: &ShelfSnapshot, now: Instant) -> Explanation {
     };
     let next = match picture.state {
         State::Suspect => format!(
-            "It may lead again in {}, if it stays well until then. holdfast shelf trust ends this probation now.",
+            "It may lead again in {}, if it has no further fault until then. holdfast shelf trust ends this probation now.",
             minutes_until(picture.trusted_at, now)
         ),
         State::Damaged => {

@@ -75,8 +75,8 @@ impl Upkeep {
         }
     }
 
-    /// Takes the next membership step for a group that this node leads. Compares its replicas if no step is due and `turn` holds
-    /// a permit.
+    /// Takes the next membership step for a group that this node leads. Compares its replicas if no step is due and `permit` is
+    /// present.
     async fn tend_group(
         &self,
         known: DirectoryView,

@@ -37,7 +37,7 @@ use crate::shelves::Shelves;
 /// The worker that plans and carries out replica placement.
 pub struct Upkeep {
     pub node: NodeId,
-    /// The highest level that this program knows.
+    /// The highest level that this binary supports.
     pub knows: Level,
     pub names: Arc<Names>,
     pub machines: Arc<Machines>,
@@ -51,7 +51,7 @@ pub struct Upkeep {
     pub filled: watch::Sender<BTreeSet<ShelfId>>,
     /// Records the level that the cluster may use.
     pub allowed: AllowedLevel,
-    /// How long a shelf or node may be away before its replicas are made elsewhere.
+    /// How long a shelf or node may be unreachable before its replicas are recreated elsewhere.
     pub replace_after: Duration,
 }
 
@@ -78,7 +78,7 @@ impl DirectoryView {
             .filter(|group| !self.seats.forming.contains(group))
     }
 
-    /// Whether a replica serves nobody: its group is still forming, or its seat is gone.
+    /// Whether a replica is unused: its group is still forming, or its seat has been removed.
     pub fn is_idle(&self, group: GroupId, replica: ReplicaId) -> bool {
         self.seats.forming.contains(&group) || self.gone.contains(replica)
     }
@@ -152,7 +152,7 @@ impl Upkeep {
         let topology = match self.directory.topology(Read::Local).await {
             Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
             Err(error) => {
-                tracing::debug!(%error, "placement waits for the directory");
+                tracing::debug!(%error, "failed to read the directory, placement is postponed");
                 return None;
             }
         };

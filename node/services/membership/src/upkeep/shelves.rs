@@ -53,7 +53,7 @@ impl Upkeep {
             let Some(shelf) = kept.in_use() else { continue };
             let of_call = shelf.clone();
             let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {
-                // The keeper handles the failure.
+                // The shelf's own worker handles the failure.
                 continue;
             };
             let doubtful = on_shelf.iter().filter(|info| info.state == ReplicaState::Doubtful);

@@ -7,7 +7,7 @@ use replication::PIECE_BYTES;
 
 /// A site (IPv4 /26, IPv6 /48) has the connection and rate limits of this many hosts.
 pub const HOSTS_PER_SITE: u32 = 4;
-/// The same for a provider (IPv4 /21, IPv6 /32).
+/// A provider (IPv4 /21, IPv6 /32) has the connection and rate limits of this many hosts.
 pub const HOSTS_PER_PROVIDER: u32 = 16;
 
 /// Memory of all unfinished messages. A large message holds 1 to 2 MiB, a small one less than 100 KiB.
@@ -43,7 +43,7 @@ pub const UPLOAD_LAG_MAX: Duration = Duration::from_mins(10);
 
 /// Messages that one host or account may send over SMTP without a pause: more than a large import.
 pub const SENT_MESSAGES_MAX: u64 = 250_000;
-/// The same in bytes. Aborted messages count too.
+/// Bytes that one host or account may send over SMTP without a pause. Aborted messages count too.
 pub const SENT_BYTES_MAX: u64 = 32 << 30;
 /// The refill time of these two token buckets.
 pub const SENT_REFILLED_AFTER: Duration = Duration::from_hours(12);

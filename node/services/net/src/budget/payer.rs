@@ -19,7 +19,7 @@ pub enum Client {
     Trusted,
 }
 
-/// The owner of a budget share or a token bucket.
+/// The key of a budget share or a token bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Payer {
     Network(ClientNetwork),
@@ -51,7 +51,7 @@ impl Client {
         payers.into_iter().flatten()
     }
 
-    /// Returns the payers, followed by the totals that the client counts toward.
+    /// Returns the limit keys, followed by the totals that the client counts toward.
     pub(crate) fn payers_and_totals(self) -> impl Iterator<Item = Payer> {
         let strangers = matches!(self, Self::Stranger(_)).then_some(Payer::Strangers);
         self.payers().chain(strangers).chain([Payer::Node])
@@ -59,7 +59,7 @@ impl Client {
 }
 
 impl Payer {
-    /// The multiple of one host's connection and rate limits that this payer gets.
+    /// The multiple of one host's connection and rate limits that this key gets.
     pub fn hosts(self) -> u32 {
         let Self::Network(network) = self else { return 1 };
         match network.size() {

@@ -1,6 +1,6 @@
 //! A rate limit for each network or account, implemented as a token bucket.
 //!
-//! Invariant: payers with a full bucket are evicted, so the table grows only with recent activity.
+//! Invariant: keys with a full bucket are evicted, so the table grows only with recent activity.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::{Client, Payer};
 use crate::limits::CLIENTS_SWEPT_AT;
 
-/// The token buckets of one rate limit, by payer.
+/// The token buckets of one rate limit, by key.
 pub struct Rate {
     /// The bucket size of one host or account.
     at_once: u64,
@@ -31,7 +31,7 @@ impl Rate {
         }
     }
 
-    /// Time until all payers of the client can afford one more. Zero if they can now.
+    /// Returns the time until every bucket of the client has a token. Zero if they all have one now.
     pub fn wait(&self, client: Client) -> Duration {
         let waits = client.payers().filter_map(|payer| {
             let full_at = *self.full_at.get(&payer)? + self.cost(payer, 1);
@@ -40,7 +40,7 @@ impl Rate {
         waits.max().unwrap_or_default()
     }
 
-    /// Charges all payers of the client, even beyond their limit.
+    /// Charges all buckets of the client, even beyond their limit.
     pub fn charge(&mut self, client: Client, amount: u64) {
         for payer in client.payers() {
             let (now, cost) = (Instant::now(), self.cost(payer, amount));
@@ -60,7 +60,7 @@ impl Rate {
         }
     }
 
-    /// Time in which the payer earns `amount`.
+    /// The time in which the key's bucket refills by `amount`.
     fn cost(&self, payer: Payer, amount: u64) -> Duration {
         let allowance = u128::from(self.at_once) * u128::from(payer.hosts());
         let nanos = self.refilled_after.as_nanos() * u128::from(amount) / allowance;

@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - A message is charged for what it holds, not for what its client announces. Dropping the [`Upload`] ends the charge.
-//! - A message may grow while the other messages of each of its payers stay below that payer's share. So a share is
-//!   exceeded by one message at most, and no message is too large to ever pass.
+//! - A message may grow while the other messages under each of its limit keys stay below that key's share. So a share is exceeded
+//!   by one message at most, and no message is too large to ever pass.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -33,7 +33,7 @@ struct Pools {
 /// One budget.
 struct Pool {
     bytes_max: u64,
-    /// Has no zeros.
+    /// The bytes charged to each key. Has no zero entries.
     held: HashMap<Payer, u64>,
 }
 
@@ -122,7 +122,7 @@ impl Upload {
         Ok(())
     }
 
-    /// Completes the current message while more follow. It stays charged with `kept`.
+    /// Completes the current message while more follow. It stays charged with `retained`.
     pub fn next_message(&mut self, kept: Footprint) -> Result<(), Reached> {
         self.hold(kept)?;
         let current = std::mem::take(&mut self.current);
@@ -221,7 +221,7 @@ impl Pool {
 
 #[cfg(any(test, feature = "testing"))]
 impl Uploads {
-    /// A message of `client` that holds so much.
+    /// Creates an upload of `client` with the given charge.
     pub fn occupy(&self, client: Client, memory_bytes: u64, disk_bytes: u64) -> Upload {
         let mut upload = self.begin(client, Duration::ZERO).unwrap();
         upload
@@ -313,7 +313,7 @@ mod tests {
         assert_eq!(uploads.held(), Footprint::default());
     }
 
-    /// Minutes until a message is too late, if so many bytes of it arrive in each minute.
+    /// Minutes until a message times out, if `bytes` of it arrive in each minute.
     async fn minutes(bytes: fn(usize) -> usize) -> usize {
         let mut upload = open(&Uploads::default(), ANN, 0).unwrap();
         let mut minute = 0;

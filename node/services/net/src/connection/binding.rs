@@ -17,7 +17,7 @@ pub struct Bindings {
 }
 
 impl Bindings {
-    /// Call it after the handshake.
+    /// Extracts the bindings. Must be called after the handshake.
     pub(super) fn of(tls: &ServerConnection, certificate: Option<Arc<CertifiedKey>>) -> Option<Self> {
         if tls.protocol_version() != Some(ProtocolVersion::TLSv1_3) {
             return None;

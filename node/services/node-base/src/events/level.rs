@@ -9,7 +9,7 @@ use mail_model::LevelMark;
 pub struct AllowedLevel(Arc<Mutex<Option<LevelMark>>>);
 
 impl AllowedLevel {
-    /// What the directory said last; `None` until this node has read it.
+    /// The level last read from the directory; `None` until this node has read it.
     pub fn heard(&self) -> Option<LevelMark> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }

@@ -359,7 +359,7 @@ impl<'a> DeliveryAttempt<'a> {
         opened
     }
 
-    /// Offers the message for all open recipients, in as many transactions as the server wants.
+    /// Offers the message for all pending recipients, in as many transactions as the server wants.
     async fn talk(
         &mut self,
         stop: &Endpoint<'_>,

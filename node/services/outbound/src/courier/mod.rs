@@ -3,8 +3,8 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `journey` | one delivery attempt: which host to try next, and which result to report |
-//! | `routes`, `sts`, `memo` | DNS and MTA-STS lookups for a domain, and their cache |
+//! | `attempt` | one delivery attempt: which host to try next, and which result to report |
+//! | `routes`, `sts`, `ttl_cache` | DNS and MTA-STS lookups for a domain, and their cache |
 //! | `scheduler` | which message gets a connection, and when |
 //! | `connection`, `tls`, `dane` | one connection, and the checks of its certificate |
 //! | `tokens` | access tokens for a smarthost |

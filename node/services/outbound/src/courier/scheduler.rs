@@ -5,9 +5,9 @@
 //!
 //! | permit | how many | why |
 //! |---|---|---|
-//! | per host (`lanes`) | one at first, more with each connection that the host accepts | A host's backlog waits only here. So hosts are served fairly, and a dead host costs one connection. |
-//! | connection (`places`) | [`CONNECTIONS_MAX`]; fewer for unknown or dead hosts | Limits file descriptors. |
-//! | work (`turns`) | [`TURNS_MAX`] | Limits work and memory. A connection releases it while the remote server is slow, so thousands of silent hosts delay no other mail. |
+//! | per host (`permits`) | one at first, more with each connection that the host accepts | A host's backlog waits only here. So hosts are served fairly, and a dead host costs one connection. |
+//! | connection (`connection_permits`) | [`CONNECTIONS_MAX`]; fewer for unknown or dead hosts | Limits file descriptors. |
+//! | work (`work_permits`) | [`TURNS_MAX`] | Limits work and memory. A connection releases it while the remote server is slow, so thousands of silent hosts delay no other mail. |
 //!
 //! A host that has failed is in backoff ([`Backoff`]): its messages get the same failure immediately. After the backoff, one of them
 //! retries.
@@ -294,7 +294,7 @@ impl<C> HostState<C> {
 }
 
 impl Backoff {
-    /// Returns the backoff after `trouble`. Connections that fail together count once.
+    /// Returns the backoff after `error`. Connections that fail together count once.
     fn after(earlier: Option<Self>, trouble: &ConnectionError) -> Self {
         let length = match earlier {
             Some(earlier) if Instant::now() < earlier.until => return earlier,
@@ -386,7 +386,7 @@ impl<C> Drop for Lease<'_, C> {
 }
 
 impl WorkPermit<'_> {
-    /// Waits for the far side. If that takes longer than `patience`, another connection gets the turn.
+    /// Waits for the remote server. If that takes longer than `slow_after`, releases the permit to another connection.
     pub(super) async fn wait<T>(&mut self, patience: Duration, far_side: impl Future<Output = T>) -> T {
         let mut far_side = pin!(far_side);
         if self.held.is_some() {
@@ -398,7 +398,7 @@ impl WorkPermit<'_> {
         far_side.await
     }
 
-    /// Gets the turn back, if it was given up.
+    /// Reacquires the permit, if it was released.
     pub(super) async fn resume(&mut self) {
         if self.held.is_none() {
             self.held = Some(permit(self.turns).await);

@@ -289,7 +289,7 @@ fn parcel(host: &str, locals: &[&str]) -> ClaimedMessage {
     }
 }
 
-/// The status of each attempt, its protection, and its words.
+/// The status of each attempt, its protection, and its reply text.
 async fn told(courier: &SmtpClient, parcel: ClaimedMessage) -> Vec<String> {
     let told = |attempt: Attempt| {
         let class = match attempt.verdict {

@@ -30,7 +30,7 @@ async fn m16_a_refused_message_is_kept_unless_it_is_bounced_or_in_a_mailbox() {
     never.recipients[0].dsn.notify = Some(Notify::default());
     let mut with_copy = from(DsnTarget::Unproven(carl.clone()));
     with_copy.recipients[0].forwarded.as_mut().unwrap().copy = LocalCopy::InMailbox;
-    // Whether it is kept, and the notices of Ann and of the postmaster.
+    // Whether the message is retained, and the DSNs of Ann and of the postmaster.
     for (mail, expected) in [
         (from(DsnTarget::Unproven(carl)), (true, 0, 1)),
         (from(DsnTarget::Unproven(ann.clone())), (true, 1, 0)),

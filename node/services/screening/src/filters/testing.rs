@@ -8,7 +8,7 @@ use cluster_config::{ClusterConfig, InboundConfig};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
-/// How the stand-in behaves.
+/// How the fake behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mood {
     Well,
@@ -24,7 +24,7 @@ pub enum Mood {
 pub struct FakeSpamd {
     port: u16,
     pub(crate) mood: Arc<Mutex<Mood>>,
-    /// Every question, with its message.
+    /// Every request, with its message.
     pub asked: Arc<Mutex<Vec<String>>>,
 }
 

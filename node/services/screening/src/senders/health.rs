@@ -66,7 +66,7 @@ impl Health {
         }
     }
 
-    /// Keeps what a probe of the list at this index has found wrong.
+    /// Records the fault that a probe found in the list at this index.
     pub(super) fn note_probe(&self, at: usize, fault: Option<String>) {
         let list = &self.lists[at];
         gauge!("holdfast_block_list_failing", "list" => list.name.clone()).set(u8::from(fault.is_some()));

@@ -21,7 +21,7 @@ pub(super) enum Outcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Checked {
     pub(super) outcome: Outcome,
-    /// Our own words, without quotes. May be empty.
+    /// Our own text, without quotes. May be empty.
     pub(super) reason: &'static str,
 }
 

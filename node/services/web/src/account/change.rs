@@ -136,7 +136,7 @@ impl Owner {
         ))
     }
 
-    /// Logs `what` unless it certainly has not happened. `name` is that of the app password.
+    /// Commits `command`, and logs `what` unless the change certainly had no effect. `name` is the name of the app password.
     async fn commit(&self, command: DirectoryCommand, what: &str, name: Option<&str>) -> Result<(), Notice> {
         let (account, client) = (&self.user.address, self.client);
         match timeout(OWNERS_CHANGE_WITHIN, self.desk.context.directory.change(command)).await {

@@ -87,7 +87,7 @@ fn address(text: &str) -> Result<Address, Refusal> {
     address.ok_or_else(|| Refusal::new(StatusCode::BAD_REQUEST, wrong))
 }
 
-/// Refuses a domain that is not one of the cluster.
+/// Rejects a domain that the cluster does not serve.
 async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), Refusal> {
     let busy = |_| {
         Refusal::new(

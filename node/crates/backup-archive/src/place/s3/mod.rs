@@ -99,12 +99,12 @@ fn stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3),
     }
     let region = credential.s3_region.as_deref().unwrap_or("us-east-1");
     if !is_word(region) {
-        return Err("a region is a name such as eu-central-1".to_owned());
+        return Err("the region must be a name such as eu-central-1".to_owned());
     }
     let amazon = || format!("https://s3.{region}.amazonaws.com");
     let endpoint = endpoint(&credential.s3_endpoint.clone().unwrap_or_else(amazon));
     let endpoint =
-        endpoint.ok_or("an endpoint is a URL without user and bucket, such as https://s3.example.org:9000")?;
+        endpoint.ok_or("the endpoint must be a URL without user and bucket, such as https://s3.example.org:9000")?;
     let transport = Transport::new(endpoint.scheme() == "https", credential.s3_authority.as_deref())?;
     let key = AwsCredential {
         key_id,

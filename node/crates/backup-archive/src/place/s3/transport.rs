@@ -90,7 +90,7 @@ fn pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
         }
         None => builder.with_provider_and_native_roots(provider).map_err(|error| {
             io::Error::other(format!(
-                "read the CAs of this machine (package ca-certificates): {error}"
+                "failed to read the CAs of this machine (package ca-certificates): {error}"
             ))
         })?,
     };
@@ -146,7 +146,7 @@ fn refusal(status: StatusCode, body: &str, is_conditional: bool) -> HttpError {
     }
 }
 
-/// Whether a [`refusal`] may be due to a header that the server does not know.
+/// Whether a [`response_error`] may be due to a header that the server does not know.
 pub(super) fn is_unsupported(error: &PlaceError) -> bool {
     let is_status = |status: &StatusCode| error.text.contains(&format!("the server answers {status}"));
     [StatusCode::BAD_REQUEST, StatusCode::NOT_IMPLEMENTED]

@@ -121,12 +121,12 @@ impl Task {
             let mut from = BufReader::new(from);
             let opened = timeout(SSH_OPEN_WITHIN, self.open(&mut from, &mut to, dir)).await;
             drop(login);
-            opened.unwrap_or_else(|_| Err(invalid("it does not answer")))?;
+            opened.unwrap_or_else(|_| Err(invalid("the server does not answer")))?;
             was_open = true;
             tokio::select! {
                 ended = self.send(to, queue) => ended,
                 ended = self.receive(from) => ended,
-                () = self.hangs() => Err(invalid("it has stopped answering")),
+                () = self.hangs() => Err(invalid("the server has stopped answering")),
             }
         };
         let ended = tokio::select! {

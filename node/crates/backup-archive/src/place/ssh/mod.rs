@@ -1,5 +1,5 @@
 //! A place on another machine. The system's `ssh` (`program`) starts `holdfast backup serve` there (`serve`), and one connection
-//! (`line`) carries all calls as frames (`wire`).
+//! (`connection`) carries all calls as frames (`wire`).
 
 mod line;
 mod program;

@@ -59,7 +59,7 @@ pub async fn serve(
 }
 
 async fn answer(dir: &Dir, is_append_only: bool, request: Option<Request>, body: Bytes) -> Result<Bytes, PlaceError> {
-    let unknown = || PlaceErrorKind::Other.because("its holdfast does not know this request: upgrade it");
+    let unknown = || PlaceErrorKind::Other.because("holdfast on this host does not know this request: upgrade it");
     let Request { op, name, range } = request.ok_or_else(unknown)?;
     let done = |()| Bytes::new();
     match op {

@@ -172,7 +172,7 @@ impl Frame {
         Ok(Some(Self { number, head, body }))
     }
 
-    /// Sends it. Not cancel safe.
+    /// Sends the frame. Not cancel safe.
     pub(in crate::place) async fn write(
         &self,
         to: &mut (impl AsyncWrite + Unpin),
@@ -204,7 +204,7 @@ pub(super) fn body_of(listing: &Listing) -> Bytes {
     body.into()
 }
 
-/// Decodes the output of [`body_of`].
+/// Decodes the output of [`encode_listing`].
 pub(super) fn listing_of(body: &[u8]) -> Option<Listing> {
     let (mut decoder, mut listing) = (Decoder::new(body), Listing::default());
     while decoder.position() < body.len() {

@@ -26,7 +26,7 @@ pub struct AddedShelf {
     pub traits: ShelfTraits,
 }
 
-/// Registers a shelf. If the node has it already, only its traits change.
+/// Registers a shelf. If the node has it already, only its attributes change.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddShelf {
     /// The node that has it.

@@ -1,6 +1,7 @@
-//! SetPublic: a node reports its public addresses. PassTurn: the floating addresses fail over to another holder, or to none.
+//! SetPublicEndpoints: a node reports its public addresses. SetFloatingHolder: the floating addresses fail over to another
+//! holder, or to none.
 //!
-//! Invariant: of two senders that have read the same turn, one wins.
+//! Invariant: of two senders that have read the same floating-address term, only one succeeds.
 
 use mail_model::NodeId;
 use minicbor::{Decode, Encode};
@@ -42,10 +43,10 @@ impl SetPublic {
     }
 }
 
-/// Begins the next turn of the floating addresses.
+/// Begins the next term of the floating addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct PassTurn {
-    /// The turn after the one that the sender has read.
+    /// The term after the one that the sender has read.
     #[n(0)]
     pub next: Turn,
 }

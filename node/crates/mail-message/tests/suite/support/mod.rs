@@ -83,7 +83,7 @@ pub(crate) fn paths(structure: &Structure) -> Vec<(Vec<u32>, usize)> {
     found
 }
 
-/// What must hold for any message.
+/// Checks the invariants that must hold for any message.
 pub(crate) fn check(message: &[u8]) -> Structure {
     let structure = read(message, message.len());
     assert_eq!(structure.check(), Ok(()));

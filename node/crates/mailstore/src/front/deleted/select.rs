@@ -83,7 +83,7 @@ impl DeletedFolder {
     }
 }
 
-/// How a selection treats one [`MailboxPlace`].
+/// How a selection treats one [`MailboxLocation`].
 struct FolderTarget {
     /// The target mailbox.
     name: MailboxName,
@@ -302,7 +302,7 @@ fn within<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
     (rest.is_empty() || rest.starts_with(SEPARATOR)).then_some(rest)
 }
 
-/// Like `within`, for a folder with a well-known special-use name, at the top level or directly below INBOX.
+/// Like `strip_folder_prefix`, for a folder with a well-known special-use name, at the top level or directly below INBOX.
 fn within_usual_name(name: &str, special: SpecialUse) -> Option<&str> {
     let in_inbox = within(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
     let name = in_inbox.unwrap_or(name);

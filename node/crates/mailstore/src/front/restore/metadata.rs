@@ -106,7 +106,7 @@ impl Account {
     }
 }
 
-/// Subtracts an entry from `room`, if it fits.
+/// Subtracts an entry from `capacity`, if it fits.
 fn take(room: &mut MetadataRow, name: &EntryName, value: &EntryValue) -> bool {
     let bytes = (name.as_str().len() + value.0.len()) as u64;
     let fits = room.entries > 0 && room.bytes >= bytes;

@@ -60,7 +60,7 @@ impl Account {
     /// creates a folder. Cancel safe.
     ///
     /// # Errors
-    /// See [`StoreError`]; `OtherRestore` if another restore has added messages since the selection, `NoSpace` if `room`
+    /// See [`StoreError`]; `OtherRestore` if another restore has added messages since the selection, `NoSpace` if `space`
     /// refuses an entry.
     pub async fn restore(
         &self,

@@ -56,7 +56,7 @@ pub enum RestoreError {
     #[error("there was no folder {:?} at that time", .0.as_str())]
     NoSuchFolder(MailboxName),
     /// A folder would get a name that is too long or too deep.
-    #[error("the folder {0:?} would get too long a name: select other folders, or restore it in place")]
+    #[error("the folder {0:?} would exceed the name length limit: select other folders, or restore it in place")]
     LongName(String),
     /// Restored folders count towards an account's limits, and must leave capacity for its ordinary folders.
     #[error("that would leave the account no room for more {0}: select fewer folders, or restore in place")]

@@ -31,7 +31,7 @@ impl Account {
         Ok(bytes)
     }
 
-    /// The same for at most [`DETAILS_PER_QUERY`] messages of the past.
+    /// Like [`Account::bytes_to_restore`], for at most [`DETAILS_PER_QUERY`] messages from the backup.
     pub(super) async fn bytes_to_store(&self, messages: &[Details]) -> Result<u64, StoreError> {
         let size = |(message, is_shared): (&Details, bool)| {
             let structure = message.summary.structure.as_ref().map_or(0, |row| row.bytes.len());

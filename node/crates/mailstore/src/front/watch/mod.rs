@@ -6,7 +6,7 @@
 //! Invariants
 //! - The feed starts before the first read, so no change is missed.
 //! - A tracker is locked only while it reads the group, never while a client is written to.
-//! - A failed `look` leaves the watch's snapshot unchanged.
+//! - A failed `poll_changes` leaves the watch's snapshot unchanged.
 
 mod differences;
 mod tracker;
@@ -84,7 +84,7 @@ pub struct AccountWatch {
     feed: AccountFeed,
     tracker: Arc<SharedTracker>,
     seen: Arc<Seen>,
-    /// Every change of the account up to this modseq is in `seen`.
+    /// Every change of the account up to this modseq is in `snapshot`.
     through: ModSeq,
     /// The latest event after that.
     heard: Option<AccountEvent>,
@@ -119,7 +119,7 @@ impl Account {
 }
 
 impl AccountWatch {
-    /// All mailboxes as of the last `look`.
+    /// All mailboxes as of the last `poll_changes`.
     #[must_use]
     pub fn list(&self) -> &MailboxList {
         &self.seen.list
@@ -137,7 +137,7 @@ impl AccountWatch {
         (!self.has_news()).then_some(self.through)
     }
 
-    /// Waits until `look` may find a change. Cancel safe.
+    /// Waits until `poll_changes` may find a change. Cancel safe.
     pub async fn news(&mut self) {
         while !self.has_news() {
             match self.feed.next().await {

@@ -10,7 +10,7 @@
 //!
 //! Invariants
 //! - The feed starts before the first read, so no change is missed.
-//! - Every change of the account up to `through` is in `seen` or in `pending`.
+//! - Every change of the account up to `through` is in `snapshot` or in `pending`.
 //! - An update that fails or is cancelled changes neither what was seen nor what is pending.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -55,7 +55,7 @@ pub(super) struct Tracker {
     pub(super) seen: Arc<Seen>,
     pub(super) through: ModSeq,
     pending: Pending,
-    /// How `seen` differs from the earlier versions that watches have asked about: one at most for each watch.
+    /// How `snapshot` differs from the earlier versions that watches have asked about: one at most for each watch.
     changes: BTreeMap<u64, Vec<Change>>,
 }
 
@@ -116,7 +116,7 @@ impl Tracker {
         changes.or_insert_with(|| differences::between(old, &self.seen)).clone()
     }
 
-    /// Reads the changes up to at least modseq `wanted`. `heard` is an event that a watch's feed received first.
+    /// Reads the changes up to at least modseq `wanted`. `watch_event` is an event that a watch's feed received first.
     pub(super) async fn update(&mut self, wanted: ModSeq, heard: Option<&AccountEvent>) -> Result<(), StoreError> {
         // Missed events show as a gap in the modseqs, or through `wanted`.
         while let Some(news) = self.feed.try_next() {

@@ -12,7 +12,7 @@ use crate::record::Record;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::types::{LogId, StoredMembership};
 
-/// Bytes of a BLAKE3 value.
+/// The length of a BLAKE3 hash.
 const VALUE_BYTES: u32 = 32;
 
 /// One step at the receiver. Blocks on the disk.

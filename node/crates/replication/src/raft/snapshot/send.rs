@@ -106,7 +106,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
     async fn send_rows(&self, view: &StateView, start: Vec<u8>) -> Result<Option<Vec<u8>>, StreamingError<C>> {
         let (view, continues) = (view.clone(), !start.is_empty());
         let read = run_throttled::<C, _>(self.shelf(), move || {
-            // So that no row reaches a node whose program cannot read it.
+            // Send the level first, so that no row reaches a node whose version cannot read it.
             let mark = (!continues).then(|| level_of(&view));
             let page = read_page(&view, start)?;
             let bytes = page.bytes.len();

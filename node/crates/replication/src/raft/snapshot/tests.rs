@@ -147,7 +147,7 @@ impl Receiver {
         })
     }
 
-    /// Has `from` send its snapshot here. Returns whether it was installed.
+    /// Makes `from` send its snapshot to this receiver. Returns whether it was installed.
     async fn takes(self: &Arc<Self>, from: &Machine) -> bool {
         let log = LogStore::new(from.store().clone(), self.clone(), Arc::default());
         let place = ReplicaPlace {

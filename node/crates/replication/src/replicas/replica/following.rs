@@ -1,4 +1,4 @@
-//! A follower's view of its leader. `raft/commit_news.rs` has the rules for accepting a commit index.
+//! A follower's view of its leader. `raft/commit_index.rs` has the rules for accepting a commit index.
 
 use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;

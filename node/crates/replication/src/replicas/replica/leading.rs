@@ -92,7 +92,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Transfers leadership to a voter that has all committed entries and also acknowledges the no-op `nothing`. Only a new write
+    /// Transfers leadership to a voter that has all committed entries and also acknowledges the no-op `noop`. Only a new write
     /// reveals a disk that has just started to hang. Returns whether the transfer was requested.
     pub(crate) async fn hand_over_to(&self, voter: ReplicaId, nothing: LogCommand) -> bool {
         if !self.has_all(voter) || !matches!(self.propose(nothing).await, Proposed::Applied(..)) {

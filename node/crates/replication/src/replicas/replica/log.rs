@@ -32,7 +32,7 @@ impl<C: GroupTypes> Default for Freed<C> {
 
 impl<C: GroupTypes> Replica<C> {
     /// Removes some of the bodies freed by entries up to `upto`, if the last check found any or is `pause_ms` old. If the shelf
-    /// `fills_up`, their disk space is reclaimed immediately.
+    /// `is_filling`, their disk space is reclaimed immediately.
     pub(crate) async fn free_bodies(&self, upto: LogIndex, pause_ms: u64, fills_up: bool) {
         let pause = Duration::from_millis(pause_ms);
         let is_due = |freed: &Freed<C>| freed.any || freed.at.elapsed() >= pause;

@@ -5,7 +5,7 @@
 //! | openraft's core and the [`Machine`] | entries, votes, commands | all callers, through openraft's metrics |
 //! | the last contact with the leader, and its commit index (`following.rs`) | requests of the leader, replies to this node | readers that wait; the election timer |
 //! | how far the log has grown, and when bodies were removed (`log.rs`) | appends, purges | `retention.rs` |
-//! | whether the group is quiescent (`rest.rs`) | beats, roll calls, writes | the next beat or write |
+//! | whether the group is quiescent (`quiescence.rs`) | beats, roll calls, writes | the next beat or write |
 //! | the entry at which the members are compared | the leader's comparison | the next one |
 //!
 //! Invariants
@@ -283,7 +283,7 @@ impl<C: GroupTypes> Replica<C> {
     pub(crate) async fn propose(&self, command: LogCommand) -> Proposed {
         let queued = self.machine.store().shelf().queued_bytes();
         if queued > ADMIT_QUEUED_BYTES_MAX {
-            return Proposed::Busy(format!("{queued} bytes wait for the disk of the leader"));
+            return Proposed::Busy(format!("{queued} bytes are queued for the leader's disk"));
         }
         self.wake().await;
         match self.raft.client_write(command).await {

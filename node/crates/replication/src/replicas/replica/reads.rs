@@ -79,7 +79,7 @@ impl<C: GroupTypes> Replica<C> {
         confirmed.await.ok()?
     }
 
-    /// The group's acknowledged index, if it is known without asking other replicas. See [`is_alone`].
+    /// The group's acknowledged index, if it is known without asking other replicas. See [`is_sole_voter`].
     pub(crate) fn acknowledged_alone(&self) -> Option<Token> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();

@@ -1,10 +1,10 @@
-//! An idle group becomes quiescent (it "rests"): its leader sends no heartbeats, and openraft's timers stop on all its replicas.
-//! The leader's node sends one roll call frame for all such groups instead (`heartbeats.rs`).
+//! An idle group becomes quiescent: its leader sends no heartbeats, and openraft's timers stop on all its replicas. The leader's
+//! node sends one roll call frame for all such groups instead (`heartbeats.rs`).
 //!
 //! | state of the leader | at each beat | left by |
 //! |---|---|---|
 //! | awake | heartbeats | [`REST_AFTER_BEATS`] beats at which all members had the whole log, if a majority still answers |
-//! | resting | roll call | a proposal, a leadership transfer, an unshared read, an absent member, or [`REST_BEATS_MAX`] beats |
+//! | quiescent | roll call | a proposal, a leadership transfer, an unshared read, an absent member, or [`REST_BEATS_MAX`] beats |
 //!
 //! Invariants
 //! - Quiescence affects only timers. It confirms no read and commits nothing.

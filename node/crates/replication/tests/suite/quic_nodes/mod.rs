@@ -42,7 +42,7 @@ pub(crate) fn node_id(number: u8) -> NodeId {
     NodeId([number; 16])
 }
 
-/// Waits for a state that must come.
+/// Waits until `holds` returns true.
 pub(crate) async fn eventually(what: &str, holds: impl Fn() -> bool) {
     let start = Instant::now();
     while !holds() {
